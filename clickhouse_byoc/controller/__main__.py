@@ -105,7 +105,7 @@ class Controller:
     """False while another controller holds the lease and this one waits."""
 
     def problem(self) -> str | None:
-        """A problem that only a restart fixes. An unavailable API server is not one."""
+        """Returns a problem that only a restart fixes. An unavailable API server is not one."""
         if not self.started:
             return None
         if not self.kube.alive:

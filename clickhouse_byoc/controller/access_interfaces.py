@@ -13,13 +13,13 @@ from clickhouse_byoc.controller.cluster import Login, Peer
 
 @dataclass(frozen=True, kw_only=True)
 class Session:
-    """What exists for a request, according to its account."""
+    """The access that has been opened for a request, as its service account records it."""
 
     name: str
-    """The same as that of its request."""
+    """The session has the same name as its request."""
     request_uid: str
     warehouse: str
-    """Where it has a database user; empty if nowhere."""
+    """The warehouse in which the session has a database user. It is empty if there is none."""
 
 
 class AccessObjects(Protocol):
@@ -34,11 +34,11 @@ class AccessObjects(Protocol):
     def sessions(self) -> Sequence[Session]: ...
 
     def create(self, request: AccessRequest, warehouse: str) -> Login:
-        """The account and its credentials, which nobody can read yet."""
+        """Creates the account and its credentials, which nobody can read yet."""
         ...
 
     def login(self, request: AccessRequest) -> Login:
-        """Its database user."""
+        """Returns the login of the request's database user."""
         ...
 
     def open_path(self, request: AccessRequest, warehouse: str) -> None:

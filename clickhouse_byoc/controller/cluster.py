@@ -34,7 +34,7 @@ class Peer:
     address: str
     read_only: bool = False
     image: str = field(default="", compare=False)
-    """Empty unless it was read from its pod."""
+    """The image is empty unless the peer was read from its pod."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -69,19 +69,20 @@ class Credentials(Protocol):
     def generate(self, warehouse: Warehouse) -> None: ...
 
     def restore(self, warehouse: Warehouse) -> None:
-        """Gives the Secret what it lacks and its copy has."""
+        """Fills in the missing entries of the credentials Secret from its copy."""
         ...
 
 
 class Seeds(Protocol):
     def contract_results(self) -> Results:
-        """As `byoc verify` has recorded them. Cheap enough for every pass."""
+        """Returns the results that `byoc verify` has recorded. It is cheap enough for every
+        pass."""
         ...
 
     def start_packer(
         self, deployment: Deployment, warehouse: Warehouse, service: Service, rid: str, source: str
     ) -> bool:
-        """False if the source does not serve."""
+        """Starts the pod that packs the seed. Returns False if the source does not serve."""
         ...
 
     def delete_packer(self, service: Service, rid: str) -> None: ...
@@ -93,7 +94,7 @@ class Seeds(Protocol):
 
 class OwnConfigs(Protocol):
     def wanted(self, warehouse: Warehouse, service: Service) -> ReplicaConfig:
-        """For new replicas. Cheap enough for every pass."""
+        """Returns the configuration for new replicas. It is cheap enough for every pass."""
         ...
 
     def of_replica(self, service: Service, rid: str) -> ReplicaConfig: ...
@@ -143,8 +144,8 @@ class Cluster(Protocol):
     def services_of(self, warehouse: Key) -> Sequence[Service]: ...
 
     def neighbours(self, service: Service) -> Sequence[Service]:
-        """Those of its warehouse and those that may have its name. All, if it needs a free port of
-        the activator."""
+        """Returns the services of the same warehouse, and those that may have the same name. If the
+        service needs a free port of the activator, returns all services."""
         ...
 
     def report(self, subject: Service | Warehouse, status: Mapping[str, Any]) -> None: ...
@@ -167,18 +168,19 @@ class Cluster(Protocol):
     ) -> WarehouseObservation: ...
 
     def refresh_warehouse_cache(self, warehouse: Warehouse) -> bool:
-        """Like `refresh_cache`, for a warehouse and its Keeper."""
+        """Does the same as `refresh_cache`, for a warehouse and its Keeper."""
         ...
 
     def refresh_services(self, namespace: str) -> None:
-        """Lists all of them, because the API server cannot select those of one warehouse."""
+        """Lists all services again, because the API server cannot select those of one warehouse."""
         ...
 
     @property
     def credentials(self) -> Credentials: ...
 
     def update_copies(self, warehouse: Warehouse) -> None:
-        """Of its credentials and its catalog. A missing catalog is created from the copy."""
+        """Updates the copies of the warehouse's credentials and catalog. A missing catalog is
+        created from its copy."""
         ...
 
     def ensure_passwords(self, warehouse: Warehouse) -> None:
@@ -186,7 +188,7 @@ class Cluster(Protocol):
         ...
 
     def data_keys(self, warehouse: Warehouse) -> tuple[tuple[DataKey, ...], str]:
-        """The stored keys and their version; both empty before the first key."""
+        """Returns the stored keys and their version. Both are empty before the first key."""
         ...
 
     def store_data_keys(self, warehouse: Warehouse, keys: Sequence[DataKey], version: str) -> None:
@@ -200,7 +202,7 @@ class Cluster(Protocol):
         ...
 
     def keeper_pods(self, warehouse: Warehouse) -> int | None:
-        """Replica count of its StatefulSet; None if there is none."""
+        """Returns the replica count of Keeper's StatefulSet, or None if that does not exist."""
         ...
 
     def ensure_keeper(self, deployment: Deployment, warehouse: Warehouse) -> None: ...
@@ -225,7 +227,7 @@ class Cluster(Protocol):
     def record_requests(
         self, deployment: Deployment, warehouse: Warehouse, service: Service, reported: Reported
     ) -> None:
-        """On replicas of releases that did not record what users had asked for."""
+        """Records what users had asked for, on the replicas of releases that did not record it."""
         ...
 
     def observe(self, service: Service) -> Sequence[ReplicaObservation]: ...
@@ -236,7 +238,7 @@ class Cluster(Protocol):
         ...
 
     def peers(self, services: Sequence[Service]) -> Sequence[Peer]:
-        """Serving replicas of these services, which belong to one warehouse."""
+        """Returns the serving replicas of these services, which belong to one warehouse."""
         ...
 
     # One replica

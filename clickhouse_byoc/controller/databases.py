@@ -20,7 +20,8 @@ class ReplicaActivity:
     """User queries and background work of one replica."""
 
     quiet_for: timedelta | None
-    """Time since its last query ended; None if it knows of none."""
+    """The time since the replica's last query ended. It is None if the replica knows of no
+    query."""
     parts: int
     merges: int
 
@@ -46,11 +47,12 @@ class Databases(Protocol):
         ...
 
     def probe(self, login: Login, warehouse: Warehouse, peer: Peer) -> Probe | None:
-        """None if the replica does not respond. Raises ProbeRefusedError."""
+        """Returns the replica's state, or None if it does not respond. Raises ProbeRefusedError."""
         ...
 
     def faults(self, login: Login, peer: Peer) -> Sequence[str]:
-        """Its broken tables, views, dictionaries and mutations, each with the statement to run."""
+        """Returns the replica's broken tables, views, dictionaries and mutations, each with the
+        statement to run."""
         ...
 
     def contents(self, login: Login, peer: Peer) -> Contents: ...
@@ -62,7 +64,7 @@ class Databases(Protocol):
         ...
 
     def names(self, login: Login, peer: Peer) -> Names:
-        """Its replicated databases."""
+        """Returns the names of the replica's replicated databases."""
         ...
 
     def join(
@@ -79,13 +81,14 @@ class Databases(Protocol):
         ...
 
     def verify_seed(self, login: Login, peer: Peer, source: Peer) -> Doubt | None:
-        """None if the seeded replica agrees with its source."""
+        """Returns none if the seeded replica agrees with its source."""
         ...
 
     def start_warm_up(
         self, login: Login, peer: Peer, serving: Sequence[Peer], limit: timedelta
     ) -> None:
-        """It reads what the queries of the serving replicas use most. The probe shows its end."""
+        """Starts to fill the replica's cache with what the queries of the serving replicas use
+        most. The probe shows when that has ended."""
         ...
 
     def end_warm_up(self, login: Login, peer: Peer) -> None: ...
@@ -93,11 +96,12 @@ class Databases(Protocol):
     def leave(
         self, login: Login, peer: Peer, survivors: Sequence[Peer], check: Check | None
     ) -> None:
-        """Fails unless the check holds at the last moment."""
+        """Drops the replica's databases. Fails unless the check still holds at the last moment."""
         ...
 
     def drop_broken_tables(self, login: Login, peer: Peer) -> None:
-        """With their databases, on this replica only."""
+        """Drops the tables that ClickHouse set aside as broken, with their databases, on this
+        replica only."""
         ...
 
     def evict(self, login: Login, rid: str, survivors: Sequence[Peer]) -> None: ...
@@ -107,7 +111,8 @@ class Databases(Protocol):
     def dropped_databases(
         self, login: Login, peer: Peer, vanished: Names, since: datetime, others: Sequence[Peer]
     ) -> Sequence[str]:
-        """The UUIDs of those that a user dropped on this replica. Fails if that is not known."""
+        """Returns the UUIDs of the databases that a user dropped on this replica. Fails if that is
+        not known."""
         ...
 
     def follow(self, login: Login, peer: Peer, changes: DatabaseChanges) -> None:
@@ -127,13 +132,13 @@ class Databases(Protocol):
         ...
 
     def databases_to_copy(self, login: Login, leaver: Peer, taker: Peer) -> Sequence[str]:
-        """Objects defined only on this replica, which `copy_databases` would copy."""
+        """Returns the objects defined only on this replica, which `copy_databases` would copy."""
         ...
 
     def copy_databases(self, login: Login, leaver: Peer, taker: Peer) -> None: ...
 
     def log_batches_to_copy(self, login: Login, leaver: Peer, taker: Peer) -> int:
-        """Number of statements that `copy_logs` needs to copy the system logs."""
+        """Returns the number of statements that `copy_logs` needs to copy the system logs."""
         ...
 
     def copy_logs(self, login: Login, leaver: Peer, taker: Peer) -> None: ...
@@ -141,15 +146,17 @@ class Databases(Protocol):
     def describe_data_at_risk(
         self, login: Login, peer: Peer, survivors: Sequence[Peer], check: Check
     ) -> str:
-        """What would be lost with this replica, and how to save it; empty if nothing."""
+        """Describes what would be lost with this replica, and how to save it. The text is empty if
+        nothing would be."""
         ...
 
     def missing_collections(self, login: Login, peer: Peer, source: Peer) -> str:
-        """Named collections of `source` that this replica lacks, and how to create them."""
+        """Describes the named collections of `source` that this replica lacks, and how to create
+        them."""
         ...
 
     def activity(self, login: Login, peer: Peer, within: timedelta) -> ReplicaActivity | None:
-        """None if it is currently unknown."""
+        """Returns the replica's activity, or None if that is currently unknown."""
         ...
 
     def quiesce(self, login: Login, peer: Peer) -> None: ...

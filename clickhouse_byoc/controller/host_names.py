@@ -5,8 +5,8 @@ from ipaddress import IPv4Address
 
 
 def find_addresses(host: str) -> tuple[IPv4Address, ...] | None:
-    """A `Resolver`. It blocks for as long as DNS takes, so call it when a source is set up or has
-    failed, and not in every pass."""
+    """Resolves a host name, as a `Resolver`. It blocks for as long as DNS takes, so call it when a
+    source is set up or has failed, and not in every pass."""
     try:
         found = socket.getaddrinfo(host, None, socket.AF_INET, socket.SOCK_STREAM)
     except socket.gaierror as error:

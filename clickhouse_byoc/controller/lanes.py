@@ -37,7 +37,8 @@ def lane_after_start(item: WorkItem, change: Change) -> Lane:
 
 
 def next_pass(item: WorkItem, lane: Lane, delay: timedelta, now_s: float) -> tuple[Lane, float]:
-    """The lane and the seconds until then, after a pass in `lane` that wants to wait for `delay`.
+    """Returns the lane of the next pass and the seconds until it, after a pass in `lane` that wants
+    to wait for `delay`.
 
     Each object has its own moment in the period of routine passes. Otherwise all would stay due
     together after a start. No pass comes later than it wanted.
@@ -56,7 +57,8 @@ def is_subject(item: WorkItem, change: Change) -> bool:
 
 
 def has_open_request(document: ReadOnlyDocument) -> bool:
-    """An edit, a deletion, or a request to wake or sleep that the status does not show yet."""
+    """Returns whether the object has an edit, a deletion, or a request to wake or sleep that its
+    status does not show yet."""
     meta, status = document["metadata"], document.get("status") or {}
     asked, idle = requests_from(meta.get("annotations") or {}), status.get("idle") or {}
     return (

@@ -17,7 +17,8 @@ log = structlog.get_logger("load-balancers")
 
 
 async def keep_draining(kube: KubeClient, cloud: Cloud, may_act: Callable[[], bool]) -> None:
-    """The cloud creates them after the controller has started, and again for each new port."""
+    """Keeps the draining time of the load balancers long. The cloud creates their target groups
+    after the controller has started, and again for each new port."""
     while True:
         try:
             if may_act():

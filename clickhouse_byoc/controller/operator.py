@@ -54,7 +54,7 @@ class Operator:
         self.world = world
         self.workers = workers
         self.may_act = may_act
-        """False while another controller may be active."""
+        """This returns False while another controller may be active."""
         self.watching = ChangeMapper()
         self.queue: WorkQueue[WorkItem]
         self.news: asyncio.Queue[Change]
@@ -95,7 +95,7 @@ class Operator:
         return self.loop is not None and not any(task.done() for task in self.tasks)
 
     def on_change(self, change: Change) -> None:
-        """Called from any thread that receives a change."""
+        """Queues a change. It may be called from any thread."""
         loop = self.loop
         if loop is not None:
             with suppress(RuntimeError):  # the loop has been closed
@@ -122,7 +122,7 @@ class Operator:
                 self.queue.add(item, next_lane, delay_s=delay_s)
 
     def reconcile(self, item: WorkItem, world: World) -> timedelta | None:
-        """One pass. A failure is only logged here, and the pass is retried later."""
+        """Runs one pass. A failure is only logged here, and the pass is retried later."""
         if not self.may_act():
             return MIN_RETRY_DELAY
         one_pass = PASSES[item.kind]

@@ -76,7 +76,8 @@ def drop_unused_patches(sql: Sql, login: Login, peer: Peer, keeper: str) -> None
 
 
 def parts_of_replicas(keeper: str, path: str) -> Sequence[Sequence[str]]:
-    """Also of those that sleep. A lost replica discards its queue, and clones another one."""
+    """Returns the parts of each replica, including those that sleep. A lost replica is left out,
+    because it discards its queue and clones another one."""
     with keeper_session(keeper) as session:
         replicas = [f"{path}/replicas/{name}" for name in session.children(f"{path}/replicas")]
         marks = session.get_all([f"{replica}/is_lost" for replica in replicas])

@@ -40,7 +40,7 @@ ServiceName = tuple[str, str]
 @dataclass(kw_only=True)
 class Histogram:
     counts: Counter[int] = field(default_factory=Counter)
-    """By upper bound in milliseconds; 0 for longer queries."""
+    """The number of queries by upper bound in milliseconds. The key 0 counts longer queries."""
     total_ms: int = 0
 
     def add(self, row: Row) -> None:
@@ -49,7 +49,7 @@ class Histogram:
 
     @property
     def buckets(self) -> Iterator[tuple[str, float]]:
-        """Prometheus' buckets contain those below them."""
+        """Returns cumulative counts, because each bucket of Prometheus contains those below it."""
         names = [*(str(bound / 1000) for bound in BOUNDS_MS), "+Inf"]
         return zip(names, accumulate(self.counts[b] for b in (*BOUNDS_MS, 0)), strict=True)
 
@@ -70,7 +70,7 @@ class QueryDurations(Collector):
     ask: MapFunction = map_sequentially
     histograms: dict[ServiceName, Mapping[str, Histogram]] = field(default_factory=dict)
     counted_until: dict[str, datetime] = field(default_factory=dict)
-    """By address of the replica."""
+    """The time up to which queries are counted, by the address of the replica."""
 
     def collect(self) -> Iterator[HistogramMetricFamily]:
         family = HistogramMetricFamily(
@@ -96,7 +96,7 @@ class QueryDurations(Collector):
                 self.histograms[question.service][row["kind"]].add(row)
 
     def poll_targets(self, services: Sequence[Service]) -> list[PollTarget]:
-        """One for each serving replica. Services that are gone are forgotten."""
+        """Returns a target for each serving replica, and forgets the services that are gone."""
         by_warehouse: dict[str, list[Service]] = {}
         for service in services:
             by_warehouse.setdefault(service.warehouse, []).append(service)

@@ -23,14 +23,14 @@ def main(argv: Sequence[str]) -> None:
 
 
 def allow_broken_parts(volume: Path) -> None:
-    """For one start: the server removes the flag."""
+    """Allows broken parts for one start. The server then removes the flag."""
     (volume / "flags").mkdir(exist_ok=True)
     (volume / "flags" / "force_restore_data").touch()
 
 
 def forget_definition(volume: Path, file: str) -> None:
-    """The server notices that its database differs from Keeper's, and tries to create the table
-    again every few seconds."""
+    """Moves a table's definition aside. The server notices that its database differs from Keeper's,
+    and tries to create the table again every few seconds."""
     definition = volume / file
     if definition.exists() and is_stored_outside(definition.read_text(errors="replace")):
         definition.replace(volume / f"unloadable-{definition.parent.name}-{definition.name[:200]}")

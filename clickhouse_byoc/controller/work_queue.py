@@ -10,7 +10,7 @@ T = TypeVar("T", bound=Hashable)
 
 
 class Lane(StrEnum):
-    """Each has its own workers, so that no kind of work can hold up another."""
+    """A kind of work. Each lane has its own workers, so that no kind can hold up another."""
 
     REQUEST = "request"
     """Someone has asked for something, and waits."""
@@ -31,11 +31,11 @@ class WorkQueue(Generic[T]):
         self.working: set[T] = set()
 
     def __len__(self) -> int:
-        """Items that are due and wait for a worker."""
+        """Returns the number of items that are due and wait for a worker."""
         return sum(map(len, self.due.values()))
 
     def add(self, item: T, lane: Lane, *, delay_s: float = 0.0) -> None:
-        """The earliest of several due times counts."""
+        """Adds an item. If it is added several times, the earliest due time counts."""
         if delay_s <= 0:
             self.make_due(item, lane)
             return

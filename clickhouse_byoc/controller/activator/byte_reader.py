@@ -26,5 +26,5 @@ class ByteReader:
         return int.from_bytes(self.take(size), "big")
 
     def block(self, length_size: int) -> "ByteReader":
-        """A field that is preceded by its length."""
+        """Reads a field that is preceded by its length."""
         return ByteReader(self.take(self.number(length_size)))

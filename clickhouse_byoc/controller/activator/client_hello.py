@@ -24,7 +24,7 @@ class HelloStatus(StrEnum):
 class ClientHello:
     found: HelloStatus
     name: str = ""
-    """In lower case; empty if the client sends no name."""
+    """The server name in lower case. It is empty if the client sends none."""
 
 
 NOTHING_YET, NOT_TLS = (
@@ -34,7 +34,7 @@ NOTHING_YET, NOT_TLS = (
 
 
 def read_hello(data: bytes) -> ClientHello:
-    """`data` is everything that the client has sent so far."""
+    """Parses a TLS ClientHello. `data` is everything that the client has sent so far."""
     message = handshake_message(data)
     if isinstance(message, ClientHello):
         return message
@@ -45,7 +45,7 @@ def read_hello(data: bytes) -> ClientHello:
 
 
 def handshake_message(data: bytes) -> bytes | ClientHello:
-    """The body of the ClientHello, which may span several records."""
+    """Returns the body of the ClientHello, which may span several records."""
     reader, message = ByteReader(data), b""
     while reader.remaining_bytes:
         if not begins_record(data[reader.at :]):

@@ -44,7 +44,8 @@ class Directory:
         return self.targets.get(key)
 
     def by_port(self, port: int) -> Target | None:
-        """None if two services claim the port, because the wrong one must not be woken."""
+        """Returns the service with this port. If two claim it, returns None, so that the wrong one
+        is not woken."""
         return single_target(target for target in self.targets.values() if target.port == port)
 
     def by_host(self, host: str) -> Target | None:

@@ -91,7 +91,8 @@ async def identify(
 
 
 def comes_from_ingress(pending: PendingConnection, directory: Directory) -> bool:
-    """Based on the peer address. The ingress terminates TLS, so a TLS connection is not from it."""
+    """Returns whether the peer has an address of the ingress. The ingress terminates TLS, so a TLS
+    connection is never from it."""
     if pending.entry.service_port is None:
         return False
     return pending.peer in (directory.ingress or ())

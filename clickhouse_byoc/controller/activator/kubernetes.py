@@ -34,7 +34,7 @@ log = structlog.get_logger("activator")
 
 class Kubernetes:
     def __init__(self, client: AsyncClient, namespace: str, ingress_namespace: str = "") -> None:
-        """Without a namespace for the ingress, there is none."""
+        """`ingress_namespace` is empty if the deployment has no ingress."""
         self.client = client
         self.namespace = namespace
         self.ingress_namespace = ingress_namespace
@@ -109,7 +109,7 @@ async def retry_forever(
 
 
 def addresses(endpoint_slice: Mapping[str, Any]) -> frozenset[str]:
-    """Includes pods that are not ready or terminating, because they may still have open
-    connections."""
+    """Returns the addresses of all pods, including those that are not ready or are terminating,
+    because they may still have open connections."""
     ends = endpoint_slice.get("endpoints") or ()
     return frozenset(address for end in ends for address in end["addresses"])

@@ -23,7 +23,7 @@ class PortKind(StrEnum):
     HTTP = "http"
     NATIVE = "native"
     MYSQL = "mysql"
-    """On the port of the native protocol."""
+    """MySQL clients arrive on the port of the native protocol."""
     HTTPS = "https"
     NATIVE_TLS = "native over TLS"
 
@@ -49,7 +49,7 @@ TLS_ENTRIES = {
 
 
 def listeners_by_port(service_ports: set[int]) -> dict[int, Listener]:
-    """Ports to listen on."""
+    """Returns the ports to listen on, each with its kind of traffic."""
     plain = {
         port + offset: Listener(kind=kind, service_port=port)
         for port in service_ports

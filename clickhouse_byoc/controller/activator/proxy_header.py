@@ -9,7 +9,7 @@ SIGNATURE = b"\r\n\r\n\x00\r\nQUIT\n"
 VERSION, LOCAL, PROXY = 2, 0, 1
 STREAM_V4, STREAM_V6 = 0x11, 0x21
 MAX_HEADER_BYTES = 1024
-"""Enough for addresses and extensions; the protocol would allow 64 KiB."""
+"""This is enough for addresses and extensions, although the protocol allows 64 KiB."""
 
 
 class BadProxyHeaderError(Exception):
@@ -19,12 +19,12 @@ class BadProxyHeaderError(Exception):
 @dataclass(frozen=True, kw_only=True)
 class ProxyHeader:
     client: str
-    """Empty for the load balancer's own health checks."""
+    """The client's address. It is empty for the load balancer's own health checks."""
     size: int
 
 
 def read_proxy_header(data: bytes) -> ProxyHeader | None:
-    """None while the header is incomplete."""
+    """Returns none while the header is incomplete."""
     if data[: len(SIGNATURE)] != SIGNATURE[: len(data)]:
         raise BadProxyHeaderError
     reader = ByteReader(data)

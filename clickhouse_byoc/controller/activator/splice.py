@@ -18,7 +18,8 @@ ABORT = struct.pack("ii", 1, 0)
 
 
 class OneWay:
-    """Source -> pipe -> sink. Stops reading while the sink is full."""
+    """Copies one direction of a connection through a pipe, and stops reading while the sink is
+    full."""
 
     def __init__(
         self, source: socket.socket, sink: socket.socket, on_end: Callable[[bool], None]
@@ -61,7 +62,8 @@ class OneWay:
         self._drain()
 
     def _drain(self) -> None:
-        """Called after a read, and when the sink is writable again."""
+        """Writes what the pipe holds to the sink. It is called after a read, and when the sink is
+        writable again."""
         try:
             while self._held:
                 self._held -= os.splice(self._out, self._sink.fileno(), self._held)

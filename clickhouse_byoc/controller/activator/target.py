@@ -74,14 +74,15 @@ def state_of(service: Service, sleeps: bool, addresses: tuple[str, ...]) -> Stat
 
 
 def tls_names(service: Service, status: Mapping[str, Any]) -> set[str]:
-    """Empty if the replicas have no TLS, because such clients could never be served."""
+    """Returns the host names for TLS clients. There are none if the replicas have no TLS, because
+    such clients could never be served."""
     spoken = [each for each in status.get("endpoints") or () if each["name"] in TLS_PORTS]
     own = service.tls.hosts if service.tls else ()
     return names([each["host"] for each in spoken] + (list(own) if spoken else []))
 
 
 def names(hosts: Iterable[str]) -> set[str]:
-    """The host names, and the short forms of those inside the cluster."""
+    """Returns the host names, and the short forms of those inside the cluster."""
     found = set()
     for host in hosts:
         found.add(host.lower())

@@ -16,8 +16,8 @@ SERVERS = {APP_LABEL: "clickhouse-server"}
 
 
 def crashes_by_service(kube: KubeClient, namespace: str) -> dict[str, OomKill]:
-    """The worst kill among the current pods of each service. The kernel kills at the container's
-    limit."""
+    """Returns the worst out-of-memory kill among the current pods of each service. The kernel kills
+    at the container's limit."""
     worst: dict[str, OomKill] = {}
     for pod in kube.list("Pod", namespace, SERVERS):
         service = (pod["metadata"].get("labels") or {}).get(SERVICE_LABEL, "")

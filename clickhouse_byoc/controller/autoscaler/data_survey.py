@@ -87,7 +87,7 @@ class DataSurvey:
             self.cluster.report(warehouse, section)
 
     def measure(self, warehouse: Warehouse, peers: Sequence[Peer]) -> DataSize | None:
-        """None while no replica responds."""
+        """Returns the size of the warehouse's data, or None while no replica responds."""
         login = self.cluster.login(warehouse) if peers else None
         found = source_contents(self.databases, login, peers) if login else None
         return DataSize(bytes=found.bytes, parts=found.parts) if found else None
@@ -106,7 +106,8 @@ class DataSurvey:
         reports: Sequence[tuple[Service, Reported]],
         peers: Sequence[Peer],
     ) -> dict[str, str]:
-        """For each image, as if seeding were on and the services that write were in sync."""
+        """Returns for each image what would prevent seeding, if seeding were on and the services
+        that write were in sync."""
         deployment, results = self.cluster.deployment(), self.cluster.seeds.contract_results()
         running = {peer.service: peer.image for peer in peers}
         sources = [
@@ -131,7 +132,8 @@ class DataSurvey:
 def with_admission(
     data: WarehouseData, replica: ReplicaSeen, size: DataSize, warehouse: Warehouse
 ) -> WarehouseData:
-    """The wait for a node does not count. A pod that was replaced had part of the data before."""
+    """Records how long a new replica took until it served. The wait for a node does not count, and
+    a pod that was replaced already had part of the data."""
     ended_at, scheduled_at = replica.admitted_at, replica.scheduled_at
     if ended_at is None:
         return data

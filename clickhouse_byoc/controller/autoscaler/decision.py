@@ -58,8 +58,8 @@ class SizingDecision:
 def decide_size(
     subject: ServiceSizing, seen: ServiceWindows, crashed: OomKill | None, now: datetime
 ) -> SizingDecision:
-    """A schedule rule that starts now, otherwise bounds and metrics. Recent manual changes take
-    precedence over both."""
+    """Decides the size by a schedule rule that starts now, or else by bounds and metrics. Recent
+    manual changes take precedence over both."""
     present = subject.present
     memory = with_crash(notice(subject.memory, present, now), crashed, now)
     held_before = memory.rule_ends
@@ -182,7 +182,8 @@ def with_crash(memory: Memory, crashed: OomKill | None, now: datetime) -> Memory
 def window_with_crash(
     window: WindowSummary | None, memory: Memory, now: datetime, length: timedelta
 ) -> WindowSummary | None:
-    """The window, including the crash recorded in the object, which is known without metrics."""
+    """Returns the window, including the crash recorded in the object, which is known without
+    metrics."""
     if memory.crash_at is None or now - memory.crash_at >= length:
         return window
     known = window or replace(EMPTY_WINDOW, minutes=int(length.total_seconds()) // 60)

@@ -133,7 +133,7 @@ class LoadHistory:
         }
 
     def windows(self, length: timedelta, now: datetime) -> Windows:
-        """The window (now - length, now], including out-of-memory events."""
+        """Returns the window (now - length, now], including out-of-memory events."""
         minutes = int(length.total_seconds()) // STEP_S
         newest = minute_at(now - LAG)
         return Windows(
@@ -150,7 +150,7 @@ class LoadHistory:
 
 
 def batches(keys: Iterable[Key]) -> Iterator[list[Key]]:
-    """Batches within one namespace, as large as one query allows."""
+    """Yields batches of services of one namespace, each as large as one query allows."""
     by_namespace: dict[str, list[Key]] = {}
     for key in sorted(keys):
         by_namespace.setdefault(key.namespace, []).append(key)

@@ -70,8 +70,8 @@ class Runs:
             self.last[replica] = minute
 
     def is_young(self, replica: Replica, minute: int) -> bool:
-        """Uses the run that contains the minute, because history that is read at once has several
-        runs."""
+        """Returns whether the replica had only just started in this minute. The history can hold
+        several runs, so this uses the run that contains the minute."""
         starts = self.starts.get(replica, [])
         at = bisect_right(starts, minute) - 1
         return at < 0 or minute - starts[at] < WARMUP_MINUTES
@@ -86,7 +86,7 @@ class Runs:
 def fetch(
     prometheus: Prometheus, namespace: str, services: Sequence[str], first: int, last: int
 ) -> SeriesBatch:
-    """All data about these services for the minutes first..last."""
+    """Returns all data about these services for the minutes first..last."""
     names = (INFO, CPU, RESIDENT, QUERY, LIMIT, KILLS, REFUSALS)
     chosen = f'{{namespace="{namespace}",service=~"{"|".join(services)}"}}'
     return SeriesBatch(
@@ -103,8 +103,8 @@ def fetch(
 
 
 def query_minutes(prometheus: Prometheus, selector: str, first: int, last: int) -> Iterator[Series]:
-    """Only returns samples from that minute. Otherwise, Prometheus repeats the last one for five
-    minutes."""
+    """Returns for each minute only a sample from that minute. A plain query would repeat the last
+    sample for five minutes."""
     return prometheus.range(
         f"last_over_time({selector}[{STEP_S - 1}s])",
         start_s=first * STEP_S,
@@ -136,7 +136,8 @@ def values_of(series: Series) -> dict[int, float]:
 def minute_of(
     found: SeriesBatch, runs: Runs, replicas: Sequence[Replica], minute: int, joining: Set[Replica]
 ) -> Minute:
-    """The maximum over all serving or draining replicas; only complete if all of them are known."""
+    """Returns the maximum over all serving or draining replicas; only complete if all of them are
+    known."""
     there = [each for each in replicas if minute in found.of(INFO, each)]
     if not there:
         return Minute(kind=MinuteKind.NOT_RUNNING if minute in found.alive else MinuteKind.UNKNOWN)
@@ -160,7 +161,8 @@ def max_known(values: Iterable[float | None]) -> float | None:
 
 
 def crashes_of(found: SeriesBatch, replica: Replica) -> Iterator[Crash]:
-    """With the memory at that time: the limit if the replica was killed, otherwise the usage."""
+    """Yields the replica's out-of-memory events, each with the memory at that time: the limit if
+    the replica was killed, and otherwise its usage."""
     held = found.of(RESIDENT, replica)
     for name, killed in ((KILLS, True), (REFUSALS, False)):
         for minute, count in found.of(name, replica).items():

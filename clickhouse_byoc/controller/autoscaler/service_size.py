@@ -35,7 +35,8 @@ class ServiceSizing:
     memory: Memory
     mark: Mark
     new_replicas_take: timedelta = timedelta(0)
-    """Estimated from its warehouse; zero while the size of the data is unknown."""
+    """The time that new replicas take, estimated from the warehouse. It is zero while the size of
+    the data is unknown."""
 
     @property
     def key(self) -> Key:
@@ -43,7 +44,7 @@ class ServiceSizing:
 
     @property
     def needs_evaluation(self) -> bool:
-        """Whether any scaling is configured, or the target has to follow the bounds."""
+        """Returns whether any scaling is configured, or the target has to follow the bounds."""
         asked = self.settings.mode is not Mode.OFF or bool(self.settings.entries)
         return not self.service.deleting and (asked or self.out_of_bounds)
 
@@ -61,7 +62,7 @@ class ServiceSizing:
 
     @property
     def operation_in_flight(self) -> bool:
-        """Also true if an operation is needed but has not started."""
+        """Returns whether an operation is running, or is needed but has not started."""
         op = self.reported.op
         if is_in_flight(op):
             return True
@@ -81,24 +82,21 @@ class ServiceSizing:
 
     @property
     def changed_at(self) -> datetime | None:
-        """When the last change of the replicas finished. Before that, the load was distributed
-        differently.
-
-        None while a change is in progress.
-        """
+        """Returns when the last change of the replicas finished, or None during a change. Before
+        that, the load was distributed differently."""
         op = self.reported.op
         return op.finished if op is not None else None
 
     @property
     def actual_units(self) -> int:
-        """The size of the largest serving replica, or the target if none is serving."""
+        """Returns the size of the largest serving replica, or the target if none is serving."""
         serving = [each for each in self.replicas if each.get("serving")]
         sizes = [int(each["size"].partition("u")[0]) for each in serving if each.get("size")]
         return max(sizes, default=self.service.size.units)
 
     @property
     def joining_replicas(self) -> frozenset[str]:
-        """Replicas that have never served. Their resource use is not load."""
+        """Returns replicas that have never served. Their resource use is not load."""
         return frozenset(
             each["rid"]
             for each in self.replicas

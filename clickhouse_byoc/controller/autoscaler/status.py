@@ -87,7 +87,8 @@ def recommendation_status(
 
 
 def hourly_status(hourly: Sequence[tuple[int, int]]) -> dict[str, Any]:
-    """Only called for services whose status is written, which is rarely the case."""
+    """Returns the hourly peaks for the status. It is only called when a status is written, which is
+    rare."""
     return {
         "hourlyCpuMillicores": [cpu for cpu, _ in hourly] or None,
         "hourlyMemoryMib": [memory for _, memory in hourly] or None,
@@ -135,7 +136,8 @@ def describe_skipped(rule: SkippedRule) -> str:
 
 
 def needs_update(before: Mapping[str, Any], after: Mapping[str, Any], now: datetime) -> bool:
-    """Whether to write the status: the recommendation has changed, or the figures are outdated."""
+    """Returns whether to write the status: the recommendation has changed, or the figures are
+    outdated."""
     if not before or stable_fields(before) != stable_fields(after):
         return True
     return now - moment_from(before["at"]) >= FIGURES_MAX_AGE

@@ -185,7 +185,7 @@ class WindowStore:
         self.query_kib[row], self.kinds[row] = 0, MinuteKind.COMPLETE
 
     def summaries(self, minutes: int, *, now_minute: int) -> Summaries:
-        """The window (now - minutes, now] of every service."""
+        """Returns the window (now - minutes, now] of every service."""
         reduced = self.reduce_window(minutes, now_minute)
         return Summaries(
             columns=dict(self.columns),
@@ -223,13 +223,14 @@ class WindowStore:
         return merge_aggregates(parts, self.cpu.shape[1], minutes)
 
     def hour_aggregate(self, first: int) -> PartialAggregate:
-        """Includes the pair formed with the minute before it."""
+        """Returns the aggregate of one hour, including the pair of its first minute with the one
+        before."""
         if first not in self.hours:
             self.hours[first] = self.part(first, first + MINUTES_PER_HOUR, follows=True)
         return self.hours[first]
 
     def part(self, first: int, end: int, *, follows: bool) -> PartialAggregate:
-        """Aggregate of the minutes from `first` up to, but not including, `end`."""
+        """Returns the aggregate of the minutes from `first` up to, but not including, `end`."""
         rows = np.arange(first - follows, end, dtype=np.intp) % self.minutes
         paired = self.cpu[rows]
         cpu = (
@@ -252,14 +253,15 @@ class WindowStore:
         )
 
     def rows(self, minutes: int, now_minute: int) -> NDArray[np.intp]:
-        """Rows of the window, without minutes that are not stored."""
+        """Returns the rows of the window, without minutes that are not stored."""
         newest = now_minute if self.newest is None else min(self.newest, now_minute)
         held_since = (self.newest or newest) - self.minutes
         oldest = max(now_minute - minutes, held_since) + 1
         return np.arange(oldest, newest + 1, dtype=np.intp) % self.minutes
 
     def hourly_peaks(self, key: Key, *, now_minute: int, hours: int = 30) -> list[tuple[int, int]]:
-        """Hourly peaks of CPU in millicores and memory in MiB; GAP if unknown."""
+        """Returns the hourly peaks of CPU in millicores and of memory in MiB, with GAP where they
+        are unknown."""
         column, peaks = self.columns[key], []
         for hour in range(hours, 0, -1):
             rows = self.rows(60, now_minute - (hour - 1) * 60)
@@ -294,5 +296,5 @@ def merge_aggregates(
 
 
 def kib(size_bytes: int | None) -> int:
-    """Rounded up, so that a service never appears smaller than it is."""
+    """Converts bytes to KiB. It rounds up, so that a service never appears smaller than it is."""
     return GAP if size_bytes is None else -(-size_bytes // KIB)

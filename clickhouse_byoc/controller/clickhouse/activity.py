@@ -65,7 +65,8 @@ class IdleChecker:
     def reason(
         self, memory: IdleMemory, replicas: Sequence[ReplicaSeen], addresses: Mapping[str, str]
     ) -> tuple[Awake | None, bool]:
-        """The reason to stay awake, and whether nobody has queried it since a backup woke it."""
+        """Returns the reason to stay awake, and whether nobody has queried it since a backup woke
+        it."""
         own = self.own_activity(memory, replicas)
         alone = self.needs_live_peer
         reason = stays_awake(own, self.now, primary_sleeps_alone=alone)
@@ -82,13 +83,13 @@ class IdleChecker:
         return stays_awake(told, self.now, primary_sleeps_alone=alone), untouched
 
     def woken_for(self, memory: IdleMemory) -> timedelta:
-        """Time since a backup woke it; zero if something else did."""
+        """Returns the time since a backup woke the service, or zero if something else woke it."""
         if not memory.woken_for_backup or memory.called_at is None:
             return NEVER
         return self.now - memory.called_at
 
     def own_activity(self, memory: IdleMemory, replicas: Sequence[ReplicaSeen]) -> Activity:
-        """Everything that is known without querying the replicas."""
+        """Returns everything that is known without querying the replicas."""
         service, op = self.service, self.reported.op
         probes = [replica.probe for replica in replicas if replica.probe is not None]
         return Activity(
@@ -126,7 +127,7 @@ class IdleChecker:
     def with_replicas(
         self, own: Activity, known: Sequence[ReplicaActivity], called_at: datetime | None
     ) -> Activity:
-        """Starting or waking a service counts like a query."""
+        """Adds the activity of the replicas. Starting or waking a service counts like a query."""
         ages = [one.quiet_for for one in known if one.quiet_for is not None]
         runs_since = self.reported.since if self.reported.phase is Phase.RUNNING else None
         moments = (self.now - min(ages, default=self.window), runs_since, called_at)

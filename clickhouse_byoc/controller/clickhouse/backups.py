@@ -231,5 +231,5 @@ def place_of(name: str, place: Place | None) -> Place:
 
 
 def first_line(error: str) -> str:
-    """Without the stack trace."""
+    """Returns the first line of an error, without the stack trace."""
     return error.partition(", Stack trace")[0].partition("\n")[0][:MAX_ERROR_CHARS]

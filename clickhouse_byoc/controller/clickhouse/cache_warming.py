@@ -24,8 +24,8 @@ def start_warm_up(
 
 
 def recent_shapes(sql: Sql, login: Login, serving: Sequence[Peer]) -> list[Shape]:
-    """Clients are spread evenly, so two replicas show what all are asked. Raises SqlError if
-    neither answers."""
+    """Returns the shapes of recent queries. Clients are spread evenly, so two replicas are a fair
+    sample. Raises SqlError if neither answers."""
     shapes: list[Shape] = []
     failure: SqlError | None = None
     for peer in serving[:2]:

@@ -49,7 +49,7 @@ class ReplicaInventory:
                 ]
 
     def late_writes(self, check: Check, survivors: Sequence[Peer], database: str) -> list[Finding]:
-        """The part of `findings` that can change without a client, for one database."""
+        """Returns the part of `findings` that can change without a client, for one database."""
         if check is not Check.EVERYTHING:
             return self.unfetched_parts(survivors)
 
@@ -59,7 +59,8 @@ class ReplicaInventory:
         return self.fewest_findings(survivors, missing_in_database)
 
     def data_in_memory(self) -> Iterator[Finding]:
-        """A server writes buffers and asynchronous inserts when it stops, if their table exists."""
+        """Yields the data that exists only in memory. Buffers and asynchronous inserts are safe: a
+        server writes them when it stops, if their table exists."""
         self.flush_inserts()
         rows = self.rows(inventory_statements.TABLES)
         transient = {name for name, engine in self.engines().items() if engine == "Memory"}
@@ -98,7 +99,7 @@ class ReplicaInventory:
             self.sql.run(self.login, self.peer.address, inventory_statements.FLUSH_INSERTS)
 
     def tables(self, database: str | None = None) -> list[TableSeen]:
-        """Buffers come first, because they write to other tables."""
+        """Returns the tables. Buffers come first, because they write to other tables."""
 
         def list_tables() -> list[Row]:
             rows = self.rows(inventory_statements.TABLES)
@@ -132,7 +133,7 @@ class ReplicaInventory:
         return None
 
     def detached_data(self, holders: Sequence[Peer]) -> list[Finding]:
-        """Detached data is safe if a replica that clients reach has the same."""
+        """Returns the detached data that no replica with clients has too."""
         parts, tables = self.detached_parts(), self.detached_tables()
         if not parts and not tables:
             return []
@@ -175,7 +176,8 @@ class ReplicaInventory:
     def fewest_findings(
         self, survivors: Sequence[Peer], compare: Callable[["ReplicaInventory"], list[Finding]]
     ) -> list[Finding]:
-        """Empty if one of them has everything."""
+        """Compares this replica with the survivors. The result is empty if one of them has
+        everything."""
         found = [NO_SURVIVOR]
         for survivor in survivors:
             try:
@@ -205,8 +207,11 @@ class ReplicaInventory:
         ]
 
     def missing_collections(self, other: "ReplicaInventory") -> list[Finding]:
-        """Servers of earlier releases keep them on their volume, and do not reveal their values.
-        ON CLUSTER does not help: servers that keep them in Keeper race to create the same one."""
+        """Returns the named collections that the other replica lacks.
+
+        Servers of earlier releases keep them on their volume, and do not reveal their values. ON
+        CLUSTER does not help: servers that keep them in Keeper race to create the same one.
+        """
         here, there = (
             {row["name"] for row in one.rows(inventory_statements.NAMED_COLLECTIONS)}
             for one in (self, other)
@@ -222,7 +227,8 @@ class ReplicaInventory:
         ]
 
     def unfetched_parts(self, survivors: Sequence[Peer]) -> list[Finding]:
-        """Parts that this replica wrote, if every replica that responds still waits for some."""
+        """Reports the parts that this replica wrote, if every replica that responds still waits for
+        some of them."""
         names: list[str] = []
         for other in map(self.of, survivors):
             with suppress(SqlError):

@@ -50,7 +50,7 @@ class HttpSql:
     statement_timeout: timedelta = STATEMENT_TIMEOUT
 
     def rows(self, login: Login, address: str, statement: str) -> list[Row]:
-        """Rows of a statement, whose format is JSONEachRow or not set."""
+        """Returns the rows of a statement, whose format must be JSONEachRow or not set."""
         plain: dict[str, str | int] = {
             "output_format_json_quote_64bit_integers": 0,
             "default_format": "JSONEachRow",

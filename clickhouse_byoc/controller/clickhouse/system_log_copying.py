@@ -52,7 +52,8 @@ class LogCopier:
             self.sql.run(login, taker.address, statement, settings)
 
     def ensure_tables(self, login: Login, leaver: Peer, taker: Peer, wanted: set[str]) -> Columns:
-        """A server creates a log table with its first row, or on SYSTEM FLUSH LOGS."""
+        """Creates the missing log tables on `taker`. A server creates a log table with its first
+        row, or on SYSTEM FLUSH LOGS."""
         ours = self.columns(login, taker)
         if wanted <= set(ours):
             return ours

@@ -20,7 +20,7 @@ ENDED = ("Succeeded", "Failed")
 
 @dataclass(frozen=True, kw_only=True)
 class WarehouseObjects:
-    """All that belong to one warehouse, by name."""
+    """All Kubernetes objects that belong to one warehouse, by name."""
 
     services: Mapping[str, Document]
     sets: Mapping[str, Document]
@@ -29,7 +29,8 @@ class WarehouseObjects:
 
 
 def hold_of(warehouse: Warehouse, objects: WarehouseObjects) -> str:
-    """Why references may be on their way from one place to another; empty if they are not."""
+    """Returns why a pass must wait, or an empty text. It must wait while references to objects may
+    be moving from one volume to another."""
     if warehouse.keeper_trouble:
         return warehouse.keeper_trouble
     phase = warehouse.restore.phase if warehouse.restore else None
@@ -50,7 +51,8 @@ def hold_of(warehouse: Warehouse, objects: WarehouseObjects) -> str:
 
 
 def volumes_of(objects: WarehouseObjects, now: datetime) -> tuple[Volume, ...]:
-    """Every claim but those of Keeper. A retained one has no service or replica any more."""
+    """Returns a volume for every claim except those of Keeper. A retained claim no longer has a
+    service or a replica."""
     return tuple(
         volume_of(claim, objects, now)
         for claim in objects.claims.values()
@@ -61,8 +63,8 @@ def volumes_of(objects: WarehouseObjects, now: datetime) -> tuple[Volume, ...]:
 def without_earlier(
     volumes: Sequence[Volume], objects: WarehouseObjects, created_at: datetime
 ) -> tuple[Volume, ...]:
-    """Omits those that an earlier warehouse of the same name has left. Relative keys do not show
-    whose objects they name, so these would look missing."""
+    """Omits the volumes that an earlier warehouse of the same name has left. Relative keys do not
+    show whose objects they name, so their objects would look missing."""
 
     def is_earlier(volume: Volume) -> bool:
         claimed_at = moment_from(objects.claims[volume.claim]["metadata"]["creationTimestamp"])
@@ -72,8 +74,11 @@ def without_earlier(
 
 
 def volume_of(claim: Document, objects: WarehouseObjects, now: datetime) -> Volume:
-    """The generation of a StatefulSet rises when it is scaled. Nothing shows whether someone has
-    used a retained volume, so its list is valid for a day."""
+    """Describes the volume of a claim, and for how long its list of references stays valid.
+
+    The generation of a StatefulSet rises when it is scaled. Nothing shows whether someone has used
+    a retained volume, so its list is valid for a day.
+    """
     meta = claim["metadata"]
     pod_name = meta["name"].removeprefix("data-")
     pod, replica = objects.pods.get(pod_name), objects.sets.get(pod_name.removesuffix("-0"))
@@ -93,13 +98,14 @@ def volume_of(claim: Document, objects: WarehouseObjects, now: datetime) -> Volu
 
 
 def outcomes_of(pods: Sequence[Document], now: datetime) -> dict[str, Outcome]:
-    """By the id of their order, with which their names end."""
+    """Returns the outcomes of the pods by the ID of their order, with which their names end."""
     found = ((pod["metadata"]["name"].rpartition("-")[2], outcome_of(pod, now)) for pod in pods)
     return {name: outcome for name, outcome in found if outcome}
 
 
 def outcome_of(pod: Document, now: datetime) -> Outcome | None:
-    """None while it runs. One that someone has deleted runs again."""
+    """Returns how the pod ended, or None while it runs. A pod that someone has deleted runs
+    again."""
     meta, status = pod["metadata"], pod.get("status") or {}
     phase = status.get("phase", "Pending")
     if is_deleted(pod):

@@ -54,7 +54,7 @@ class Passes:
     clock: Callable[[], datetime]
 
     def tick(self) -> bool:
-        """Whether a pass is running."""
+        """Advances the passes of all warehouses, and returns whether one is running."""
         deployment, now = self.cluster.deployment(), self.clock()
         if not deployment.collector_service_account:
             return False
@@ -81,7 +81,8 @@ class Passes:
         return self.kube.list(WAREHOUSE, self.namespace, {})
 
     def advance(self, deployment: Deployment, document: Document) -> bool:
-        """Whether a pass is running. Nothing is changed on the word of the cache alone."""
+        """Advances the pass of one warehouse, and returns whether it is running. The cache is
+        refreshed before anything is changed."""
         warehouse = warehouse_from(document)
         plan, pods = self.plan(warehouse, document)
         wanted = {name_of(collector_pod(deployment, warehouse, each)) for each in plan.orders}
@@ -130,7 +131,8 @@ class Passes:
         return [each.name for each in self.cluster.services_of(Key(self.namespace, warehouse.name))]
 
     def refresh(self, warehouse: Warehouse) -> None:
-        """Services before claims: if a seed is seen closed, its replica's claim is seen too."""
+        """Refreshes the services before the claims, so that the claim of a replica is known
+        whenever its seed is known to be closed."""
         self.kube.refresh_object(WAREHOUSE, self.namespace, warehouse.name)
         for service in self.services(warehouse):
             self.kube.refresh_object(SERVICE, self.namespace, service)

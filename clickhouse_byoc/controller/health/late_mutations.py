@@ -15,7 +15,8 @@ from clickhouse_byoc.warehouses.server.late_mutations import Mutation, Table, Un
 
 EVERY = timedelta(seconds=10)
 SEARCH_EVERY = timedelta(minutes=30)
-"""For settings that an earlier controller or a restored backup has left."""
+"""The interval of the search for settings that an earlier controller or a restored backup has
+left."""
 ANSWERING = ("Syncing", "Serving", "Draining")
 NO_WAIT: dict[str, str | int] = {"distributed_ddl_task_timeout": 0, "alter_sync": 0}
 
@@ -27,7 +28,7 @@ class LateMutations:
     namespace: str
     clock: Callable[[], datetime]
     clean_at: dict[str, datetime] = field(default_factory=dict)
-    """When no table of a warehouse had our settings."""
+    """The last time at which no table had our settings, by warehouse."""
 
     def due(self) -> Checks:
         names = {each.warehouse for each in self.cluster.services(self.namespace)}
@@ -52,14 +53,15 @@ class LateMutations:
             self.clean_at[key.name] = now
 
     def addresses(self, services: Sequence[Service]) -> list[str]:
-        """Also of replicas without clients, whose queue may wait behind a mutation."""
+        """Returns the addresses of the replicas, including those without clients, whose queue may
+        wait behind a mutation."""
         found = filter(None, (self.cluster.service(Key(self.namespace, s.name)) for s in services))
         replicas = (one for _, reported in found for one in reported.status.get("replicas") or ())
         return [one["address"] for one in replicas if one["phase"] in ANSWERING]
 
 
 def unfinished_mutations(sql: Sql, login: Login, addresses: Sequence[str]) -> list[Unfinished]:
-    """Of the replicas that answer."""
+    """Returns the unfinished mutations of each replica that answers."""
     found: list[Unfinished] = []
     for address in addresses:
         with suppress(SqlError):

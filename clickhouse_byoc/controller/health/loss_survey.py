@@ -86,7 +86,8 @@ class LossSurvey:
     def read(
         self, login: Login, warehouse: Warehouse, running: Mapping[str, str], *, urgent: bool
     ) -> Reports:
-        """Empty if nothing can have changed."""
+        """Returns the reports of the running replicas, or no reports if nothing can have
+        changed."""
         signs, broken, now = {}, 0, self.clock()
         for rid, address in running.items():
             with suppress(SqlError):
@@ -165,7 +166,8 @@ def wants_restore(warehouse: Warehouse) -> bool:
 
 
 def read_replica(sql: Sql, login: Login, address: str, loss: Loss) -> dict[str, TableReport]:
-    """The counters come first, so that the rest is at least as new."""
+    """Reads the broken and lost parts of each table. The counters come first, so that the rest is
+    at least as new."""
 
     def names_by(column: str, statement: str) -> dict[str, list[str]]:
         found = defaultdict(list)

@@ -10,7 +10,7 @@ import structlog
 from clickhouse_byoc.common.cluster_error import ClusterError
 
 Checks = Mapping[str, Callable[[], None]]
-"""By the name of their object."""
+"""Maps the name of each object to its check."""
 EVERY = timedelta(seconds=15)
 MAX_THREADS = 128
 """When a bucket hangs, each replica of the deployment holds a thread until its check times out.

@@ -17,7 +17,7 @@ from clickhouse_byoc.warehouses.server.write_check import Cause, WriteFailure
 from clickhouse_byoc.warehouses.server.zone_safety import quorum_of
 
 INTERVAL = timedelta(seconds=55)
-"""After a success. A check that failed is repeated in the next round."""
+"""The interval after a successful check. A check that failed is repeated in the next round."""
 WRITE_TIMEOUT = timedelta(seconds=10)
 MIN_FAILURES = 3
 WAKE_GRACE = timedelta(minutes=2)
@@ -27,7 +27,7 @@ WAKE_GRACE = timedelta(minutes=2)
 class LastCheck:
     at: datetime
     failures: int = 0
-    """In a row."""
+    """The number of checks that have failed in a row."""
 
 
 @dataclass(kw_only=True)
@@ -38,7 +38,7 @@ class WriteChecks:
     namespace: str
     clock: Callable[[], datetime]
     last: dict[str, LastCheck] = field(default_factory=dict)
-    """By the UID of the service. A recorded failure outlasts the controller."""
+    """The last check, by the UID of the service. A recorded failure outlasts the controller."""
 
     def due(self) -> Checks:
         writers = [each for each in self.cluster.services(self.namespace) if not each.read_only]
@@ -73,7 +73,8 @@ class WriteChecks:
             self.cluster.report(service, {"writeFailure": section})
 
     def lacks_quorum(self, service: Service, reported: Reported) -> bool:
-        """The first replica of a start serves before the second one runs."""
+        """Returns whether too few replicas run for zone-safe inserts. A service that is starting is
+        excused, because its first replica serves before the second one runs."""
         if not service.zone_safe_inserts or reported.phase is Phase.CREATING:
             return False
         since = reported.since
@@ -91,7 +92,8 @@ class WriteChecks:
 
 
 def check_replica(sql: Sql, login: Login, warehouse: Warehouse, peer: Peer) -> WriteFailure | None:
-    """A replica that does not answer at all loses its clients, which has its own alert."""
+    """Tests a write on one replica. A replica that does not answer at all is skipped: it loses its
+    clients, which has an alert of its own."""
     try:
         [row] = sql.rows(login, peer.address, write_check.STATE)
     except SqlError:

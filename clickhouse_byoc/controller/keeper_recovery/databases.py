@@ -41,7 +41,8 @@ def recover_databases(work: Workspace) -> None:
 
 
 def share_with_primary(work: Workspace, holders: dict[str, dict[Peer, Row]]) -> None:
-    """Only a replica that writes can recover the tables of a database."""
+    """Gives the primary the databases that it lacks, because only a replica that writes can recover
+    their tables."""
     first = work.peers[0]
     taken = {
         row["name"] for held in holders.values() for peer, row in held.items() if peer == first
@@ -60,7 +61,8 @@ def share_with_primary(work: Workspace, holders: dict[str, dict[Peer, Row]]) -> 
 
 
 def detach_file_queues(work: Workspace) -> None:
-    """While their targets are still read-only: they would insert every file a second time."""
+    """Detaches the queues of files while their targets are still read-only. They would otherwise
+    insert every file a second time."""
     first = work.peers[0]
     noted = {note.partition(": ")[0] for note in work.load("notes")}
     for name in set(work.names(first, sql.DETACHED_TABLES)) - noted:
@@ -73,7 +75,7 @@ def detach_file_queues(work: Workspace) -> None:
 
 
 def recreate_keeper_maps(work: Workspace) -> None:
-    """Without its nodes, such a table refuses every query."""
+    """Creates each KeeperMap table again, because without its nodes it refuses every query."""
     first = work.peers[0]
     for row in work.rows(first, sql.OTHER_TABLES):
         if row["engine"] == "KeeperMap":

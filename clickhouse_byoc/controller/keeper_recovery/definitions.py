@@ -24,7 +24,8 @@ TREES = (
     "/clickhouse/workload",
 )
 MARKER = "/byoc/copied"
-"""Exists before the first copy does. A Keeper without it is not the one that was copied."""
+"""This node is created before the first copy. A Keeper without it is not the one that was
+copied."""
 MAX_COPY_BYTES = 1_000_000
 """A Secret holds 1 MiB."""
 
@@ -37,12 +38,12 @@ class DefinitionsCopy:
 
 class KeeperDefinitions:
     def read(self, address: str) -> Nodes | None:
-        """None without the marker."""
+        """Returns the definitions in Keeper, or None if it lacks the marker."""
         with keeper_session(address) as keeper:
             return None if keeper.get(MARKER) is None else keeper.read_trees(TREES)
 
     def write(self, address: str, nodes: Nodes) -> None:
-        """Also creates the marker."""
+        """Writes the definitions to Keeper, and creates the marker."""
         with keeper_session(address) as keeper:
             for path in sorted(nodes, key=write_order):
                 keeper.put(path, nodes[path])
@@ -54,7 +55,8 @@ class KeeperDefinitions:
 
 
 def write_order(path: str) -> tuple[bool, str]:
-    """Servers read an entity as soon as it is in `uuid`; the other folders index the names."""
+    """Sorts the folder `uuid` last, because servers read an entity as soon as it is there. The
+    other folders index the names."""
     return path.startswith(f"{ACCESS}/uuid/"), path
 
 

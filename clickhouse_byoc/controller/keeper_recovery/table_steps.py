@@ -28,7 +28,7 @@ ROW_BY_ROW: Settings = {
     "optimize_on_insert": 0,
     "insert_allow_materialized_columns": 1,
 }
-"""All rows, unchanged and in their order."""
+"""These settings copy all rows unchanged and in their order."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -137,7 +137,8 @@ class TableRecovery:
                 keeper.set(f"{self.path}/replicas/{name}/metadata_version", version)
 
     def attach_pieces(self) -> None:
-        """A part leaves `detached`, and a copy its table, so nothing is attached twice."""
+        """Attaches the recovered parts. Attaching removes a part from `detached`, and a copy from
+        its table, so a repeated call attaches nothing twice."""
         waiting = self.detached_parts(self.leader)
         for piece in self.plan.pieces:
             if piece.source:
@@ -154,13 +155,15 @@ class TableRecovery:
             raise SqlError(f"part {min(left)} was not attached")
 
     def forget_checksums(self) -> None:
-        """The server would skip a part with the same content as an earlier one."""
+        """Deletes the checksums of recent inserts, because the server would skip a part with the
+        same content as an earlier one."""
         with self.work.keeper() as keeper:
             for folder in ("blocks", "deduplication_hashes"):
                 keeper.delete_children(f"{self.path}/{folder}")
 
     def drop_leftovers(self) -> None:
-        """Once every replica has the recovered parts. A read-only server refuses to drop any."""
+        """Drops the duplicate parts once every replica has the recovered ones. A read-only server
+        refuses to drop any."""
         for replica in self.replicas.values():
             self.work.run(replica.peer, f"SYSTEM SYNC REPLICA {replica.table} LIGHTWEIGHT")
         for rid, replica in self.replicas.items():

@@ -29,7 +29,7 @@ class TableReplica:
     replica_path: str
     engine: str
     definition: str
-    """Its hash."""
+    """The hash of the table's definition."""
     columns: Mapping[str, str]
     """Types of the columns that parts store, by name."""
 
@@ -42,11 +42,11 @@ class TableReplica:
 
 
 Replicas = Mapping[str, TableReplica]
-"""Of one table, by id."""
+"""The replicas of one table, by their ID."""
 
 
 def find_tables(work: Workspace) -> dict[str, dict[str, TableReplica]]:
-    """By their path in Keeper."""
+    """Returns the replicas of each replicated table, by the table's path in Keeper."""
     tables: dict[str, dict[str, TableReplica]] = defaultdict(dict)
     for peer in work.peers:
         for row in work.rows(peer, sql.REPLICATED_TABLES):
@@ -71,8 +71,10 @@ def find_tables(work: Workspace) -> dict[str, dict[str, TableReplica]]:
 
 
 def plan_table(work: Workspace, replicas: Replicas, leaders: Mapping[str, str]) -> PartPlan | None:
-    """`leaders` has the replica whose definitions count, by the UUID of each database. None if no
-    replica that writes has this definition."""
+    """Plans the recovery of a table, or returns None if no replica that writes has its definition.
+
+    `leaders` names the replica whose definitions count, by the UUID of each database.
+    """
     first = next(iter(replicas.values()))
     current = replicas.get(leaders.get(first.database_uuid, ""), first)
     writers = [
@@ -105,7 +107,8 @@ def read_holding(work: Workspace, replica: TableReplica, current: TableReplica) 
 
 
 def formerly_held_parts(work: Workspace, replica: TableReplica, names: list[str]) -> list[str]:
-    """A replica that sleeps still has the partitions that were dropped or expired meanwhile."""
+    """Returns those of the parts that this replica once had. A replica that sleeps still has the
+    partitions that were dropped or expired meanwhile."""
     if not names or not work.rows(replica.peer, sql.HAS_PART_LOG):
         return []
     batches = (

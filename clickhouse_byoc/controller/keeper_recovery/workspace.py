@@ -23,7 +23,7 @@ class Workspace:
     login: Login
     keeper_address: str
     peers: Sequence[Peer]
-    """The current ones first."""
+    """The replicas, with those in `current` first."""
     current: Collection[str]
     """Replicas of the primary that have missed no statement."""
     name: str
@@ -32,7 +32,8 @@ class Workspace:
 
     @property
     def scratch(self) -> str:
-        """A recovery that was given up may have left the only copy of rows in its own."""
+        """Returns the name of this recovery's scratch database. Each recovery has its own, because
+        one that was given up may have left the only copy of some rows there."""
         return f"{SCRATCH}_{digest(self.name)[:8]}"
 
     def keeper(self) -> AbstractContextManager[KeeperSession]:
@@ -47,7 +48,8 @@ class Workspace:
     def run(
         self, peer: Peer, statement: str, settings: Mapping[str, str | int] | None = None
     ) -> None:
-        """A statement outlives our timeout and the controller. Its id prevents a second one."""
+        """Runs a statement under a fixed query ID. A statement can outlive our timeout and the
+        controller, and the ID keeps it from running twice at once."""
         named = {"query_id": f"recovery-{digest(statement.replace(self.login.password, ''))}"}
         try:
             self.sql.run(self.login, peer.address, statement, {**named, **(settings or {})})
@@ -55,7 +57,7 @@ class Workspace:
             raise SqlError(without_password(str(error), self.login.password)) from None
 
     def load(self, kind: str) -> dict[str, Any]:
-        """The stored values of this kind, by their keys."""
+        """Returns the stored values of this kind, by their keys."""
         with self.keeper() as keeper:
             nodes = keeper.read_trees([f"{ROOT}/{kind}"])
         return dict(json.loads(zlib.decompress(data)) for data in nodes.values() if data)
@@ -66,7 +68,7 @@ class Workspace:
             keeper.put(f"{ROOT}/{kind}/{digest(key)}", data)
 
     def note(self, text: str) -> None:
-        """Something that is lost, or left for the user to do."""
+        """Records something that is lost, or that is left for the user to do."""
         self.store("notes", text, None)
 
 
@@ -75,7 +77,7 @@ def digest(text: str) -> str:
 
 
 def without_password(message: str, password: str) -> str:
-    """The message may have been cut off within it."""
+    """Hides the password in a message, also if the message was cut off within it."""
     message = message.replace(password, "[HIDDEN]")
     start, quote, end = message.rpartition("'")
     return start + quote if end and password.startswith(end) else message

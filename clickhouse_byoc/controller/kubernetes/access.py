@@ -70,7 +70,8 @@ class KubeAccess:
             self.kube.patch_status(ACCESS_REQUEST, request.namespace, request.name, after)
 
     def sessions(self) -> Sequence[Session]:
-        """A path outlives its account if the session ended while Tailscale was turned off."""
+        """Returns the sessions of all accounts and network paths. A path outlives its account if
+        the session ended while Tailscale was turned off."""
         paths = self.kube.list("NetworkPolicy", TAILSCALE_NAMESPACE, {}) if self.tailnet else []
         accounts = self.kube.list("ServiceAccount", ACCESS_NAMESPACE, {})
         found = [
@@ -112,7 +113,7 @@ class KubeAccess:
             self.ensure(document)
 
     def ensure(self, document: Document) -> None:
-        """Nothing is ever changed, so an existing object is left as it is."""
+        """Creates the object unless it exists. These objects never change."""
         with suppress(KubeConflictError):
             self.kube.create(document)
 

@@ -14,7 +14,7 @@ SCALE_UP = ("Nominated", "TriggeredScaleUp")
 """Pod events from Karpenter, and from the cluster autoscaler of any cloud."""
 
 MIN_PENDING_AGE = timedelta(minutes=2)
-"""Far below the time limit that a new node extends, so earlier checks are not needed."""
+"""This is far below the time limit that a new node extends, so earlier checks are not needed."""
 
 QUERY_INTERVAL = timedelta(seconds=15)
 """The API server reads all events of the namespace for a response, so passes share it."""
@@ -42,11 +42,11 @@ class AwaitedNodes:
         self.clock = clock
         self.lock = threading.Lock()
         self.answers: dict[str, QueryResult] = {}
-        """The last one of each namespace."""
+        """The last answer for each namespace."""
 
     def of(self, namespace: str, pods: Sequence[ReadOnlyDocument]) -> frozenset[str]:
-        """Names of matching pods in `pods`. Queries nothing unless one of them has been pending for
-        long."""
+        """Returns the names of the pods for which a node is being added. Queries nothing unless one
+        of them has been pending for long."""
         long_ago = self.clock() - MIN_PENDING_AGE
         waiting = frozenset(
             pod["metadata"]["name"]

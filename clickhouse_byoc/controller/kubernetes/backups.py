@@ -58,7 +58,7 @@ class KubeBackups:
     def __init__(
         self, kube: KubeClient, *, clock: Callable[[], datetime], scheme: str = "s3"
     ) -> None:
-        """`scheme` is that of the bucket's URLs."""
+        """`scheme` is the scheme of the bucket's URLs."""
         self.kube = kube
         self.clock = clock
         self.scheme = scheme

@@ -44,11 +44,11 @@ SECRET_TTL = timedelta(seconds=60)
 """Listing Secrets is not permitted, so each is read by name, and again after this time."""
 
 MAX_STALENESS = READ_TIMEOUT + timedelta(seconds=30)
-"""Longer than it takes to detect and replace a dead connection."""
+"""This is longer than it takes to detect and replace a dead connection."""
 
 
 def scopes(namespace: str) -> tuple[Scope, ...]:
-    """Everything that passes read, except Secrets."""
+    """Returns everything that passes read, except Secrets."""
     return (
         *(Scope(kind=kind, namespace=namespace) for kind in DATA_KINDS),
         *(Scope(kind=kind, namespace=SYSTEM_NAMESPACE) for kind in ACCESS_KINDS),
@@ -58,7 +58,8 @@ def scopes(namespace: str) -> tuple[Scope, ...]:
 
 
 class CachedKube(KubeClient):
-    """Returned documents are shared, so callers must not modify them."""
+    """Serves reads from a cache. The returned documents are shared, so callers must not modify
+    them."""
 
     def __init__(
         self, client: Client, watched: Sequence[Scope], clock: Callable[[], datetime]
@@ -92,7 +93,7 @@ class CachedKube(KubeClient):
             informer.start()
 
     def wait_until_synced(self, within: timedelta) -> bool:
-        """Whether everything has been listed once. Earlier passes would miss objects."""
+        """Returns whether everything has been listed once. Earlier passes would miss objects."""
         deadline_s = time.monotonic() + within.total_seconds()
         return all(
             self.wait_for_informer(informer, deadline_s) for informer in self.watched.values()
@@ -116,11 +117,12 @@ class CachedKube(KubeClient):
 
     @property
     def alive(self) -> bool:
-        """Whether every watch thread is running. A lost connection does not require a restart."""
+        """Returns whether every watch thread is running. A lost connection does not require a
+        restart."""
         return all(informer.thread.is_alive() for informer in self.watched.values())
 
     def initial_changes(self) -> list[Change]:
-        """All objects of our kinds, as if they had just been added."""
+        """Returns all objects of our kinds, as if they had just been added."""
         return [
             Change(kind=kind, event="ADDED", document=document)
             for (kind, _), store in self.stores.items()
@@ -244,7 +246,7 @@ class CachedKube(KubeClient):
 
 
 def with_kind(kind: str, document: Document) -> Document:
-    """Items in a list do not contain their own kind."""
+    """Adds `kind` and `apiVersion`, which the items of a list do not contain."""
     group, version, _ = KINDS[kind]
     api_version = f"{group}/{version}" if group else version
     return {"apiVersion": api_version, "kind": kind.rpartition("/")[2], **document}

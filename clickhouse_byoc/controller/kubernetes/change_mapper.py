@@ -57,7 +57,7 @@ class ChangeMapper:
     """Remembers enough of each object to distinguish real changes from echoes of our own writes."""
 
     services: dict[Key, dict[Key, tuple[object, object]]] = field(default_factory=dict)
-    """By warehouse, which a service cannot change."""
+    """The services by their warehouse, which a service cannot change."""
     warehouses: dict[Key, object] = field(default_factory=dict)
     backups: dict[Key, object] = field(default_factory=dict)
     pipes: dict[Key, object] = field(default_factory=dict)
@@ -113,8 +113,8 @@ class ChangeMapper:
         return {WorkItem(WorkKind.BACKUPS, Key(key.namespace, warehouse_name_of(document)))}
 
     def items_for_pipe(self, event: str | None, document: ReadOnlyDocument) -> set[WorkItem]:
-        """Its service has to know whether it may sleep. A pipe that reads looks at its service
-        every few seconds anyway."""
+        """Returns the work for a changed pipe. That includes its service, which has to know whether
+        it may sleep. A pipe that reads looks at its service every few seconds anyway."""
         key = key_of(document)
         now = (user_fields(document), (document.get("status") or {}).get("phase"))
         if event == "DELETED":
@@ -133,8 +133,8 @@ class ChangeMapper:
 
 
 def items_for_child(document: ReadOnlyDocument) -> set[WorkItem]:
-    """For a StatefulSet or pod of ours: the service of a replica, the warehouse of a Keeper
-    member, or the pipe that it runs."""
+    """Returns the work for a changed StatefulSet or pod: the service of a replica, the warehouse of
+    a Keeper member, or the pipe that it runs."""
     meta = document["metadata"]
     labels = meta.get("labels") or {}
     warehouse, service = labels.get(WAREHOUSE_LABEL), labels.get(SERVICE_LABEL)
@@ -152,7 +152,7 @@ def key_of(document: ReadOnlyDocument) -> Key:
 
 
 def user_fields(document: ReadOnlyDocument) -> object:
-    """Fields that users and Kubernetes change, but we do not."""
+    """Returns the fields that users and Kubernetes change, but we do not."""
     meta = document["metadata"]
     asked = meta.get("annotations") or {}
     return (
@@ -168,12 +168,12 @@ def user_fields(document: ReadOnlyDocument) -> object:
 
 
 def images(document: ReadOnlyDocument) -> object:
-    """Images that the services of a warehouse follow."""
+    """Returns the images that the services of a warehouse follow."""
     return (document.get("status") or {}).get("image")
 
 
 def shared_fields(document: ReadOnlyDocument) -> object:
-    """Fields that matter to the other objects of a warehouse."""
+    """Returns the fields that matter to the other objects of a warehouse."""
     meta, status = document["metadata"], document.get("status") or {}
     keeper = status.get("keeper") or {}
     return (

@@ -85,7 +85,7 @@ class KubernetesCluster:
     def __init__(
         self, kube: KubeClient, *, clock: Clock, server_cloud: CloudOf, cloud: str = ""
     ) -> None:
-        """`cloud` is the name of the only one that this controller knows."""
+        """`cloud` names the only cloud that this controller knows."""
         self.kube = kube
         self.clock = clock
         self.server_cloud = server_cloud
@@ -314,7 +314,7 @@ class KubernetesCluster:
         return True
 
     def peers(self, services: Sequence[Service]) -> Sequence[Peer]:
-        """Serving replicas of these services, which belong to one warehouse."""
+        """Returns the serving replicas of these services, which belong to one warehouse."""
         by_name = {service.name: service for service in services}
         if not by_name:
             return []

@@ -44,7 +44,7 @@ class KubeCredentials:
             self.kube.patch("Secret", namespace, name, {"metadata": version, "data": repair})
 
     def update_copy(self, warehouse: Warehouse) -> None:
-        """What the Secret lacks stays in the copy."""
+        """Updates the copy of the credentials. Entries that the Secret lacks stay in the copy."""
         data, copy = data_of(self.secret(warehouse)), self.copy(warehouse)
         wanted = with_repair(data, repair_of(data, copy))
         if wanted != copy:
@@ -54,7 +54,7 @@ class KubeCredentials:
         return self.kube.find("Secret", warehouse.namespace, warehouse.secret_name)
 
     def copy(self, warehouse: Warehouse) -> Mapping[str, str]:
-        """Empty if it is missing or damaged."""
+        """Returns the copy of the credentials, which is empty if it is missing or damaged."""
         found = self.kube.find("Secret", warehouse.namespace, copy_name(warehouse))
         try:
             return dict(json.loads(base64.b64decode(data_of(found).get(COPY_FILE, ""))))

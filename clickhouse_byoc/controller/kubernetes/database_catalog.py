@@ -28,8 +28,8 @@ def record_changes(kube: KubeClient, warehouse: Warehouse, made: DatabaseChanges
 
 
 def repair_catalog(kube: KubeClient, warehouse: Warehouse) -> None:
-    """Brings the ConfigMap or its copy up to the other. Without the record, a replica that slept
-    would bring dropped databases back."""
+    """Brings the older of the catalog and its copy up to date. Without the record, a replica that
+    slept would bring dropped databases back."""
     both = find_both(kube, warehouse)
     catalog = newest(both.values())
     for name, found in both.items():
@@ -62,7 +62,8 @@ def write(
 
 
 def name_of(warehouse: Warehouse) -> str:
-    """With a dot, which the names of other objects cannot contain."""
+    """Returns the name of the catalog. It has a dot, which the names of other objects cannot
+    contain."""
     return f"{warehouse.name}.databases"
 
 

@@ -22,7 +22,7 @@ from clickhouse_byoc.warehouses.manifests.request import (
 )
 
 UNKNOWN = "unknown"
-"""Equal to no request, so the replica is replaced without waiting for the window."""
+"""This value equals no request, so the replica is replaced without waiting for the window."""
 
 
 def replicas_without_request(kube: KubeClient, service: Service) -> list[str]:

@@ -26,7 +26,8 @@ class KubeFailedStarts:
     own_configs: OwnConfigs
 
     def with_cause(self, service: Service, one: ReplicaObservation) -> ReplicaObservation:
-        """Quotes only a replica that never had clients: the logs of others can contain data."""
+        """Adds the cause of a crash from the server's log. It quotes only the log of a replica that
+        never had clients, because the logs of others can contain data."""
         seen = one.seen
         if seen.trouble is not Trouble.CRASHING or seen.removing:
             return one

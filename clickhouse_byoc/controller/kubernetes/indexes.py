@@ -9,26 +9,26 @@ from clickhouse_byoc.contract.table_restore import has_open_request
 from clickhouse_byoc.object_cache.object_store import Term
 
 RESTORES_TABLES: Term = ("status.tableRestore", "running")
-"""Warehouses."""
+"""Selects the warehouses into which tables are being restored."""
 
 
 def of_warehouse(name: str) -> Term:
-    """Services and backups."""
+    """Selects the services and backups of a warehouse."""
     return ("spec.warehouse", name)
 
 
 def of_service(name: str) -> Term:
-    """Pipes."""
+    """Selects the pipes of a service."""
     return ("spec.service", name)
 
 
 def with_activator_port(port: int) -> Term:
-    """Services."""
+    """Selects the services that have this port of the activator."""
     return ("status.idle.port", str(port))
 
 
 def in_restore_phase(phase: str) -> Term:
-    """Warehouses."""
+    """Selects the warehouses whose restore is in this phase."""
     return ("status.restore.phase", phase)
 
 

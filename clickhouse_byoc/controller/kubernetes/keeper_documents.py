@@ -12,7 +12,7 @@ from clickhouse_byoc.warehouses.keeper.members import MemberSeen
 def members_from(
     name: str, pods: Iterable[ReadOnlyDocument], claims: Iterable[ReadOnlyDocument]
 ) -> dict[int, MemberSeen]:
-    """By member number; `name` is the name of the StatefulSet."""
+    """Returns the members by their number. `name` is the name of the StatefulSet."""
     by_pod = by_ordinal(f"{name}-", pods)
     by_claim = by_ordinal(f"data-{name}-", claims)
     return {
@@ -35,14 +35,14 @@ def member_from(pod: ReadOnlyDocument | None, claim: ReadOnlyDocument | None) ->
 
 
 def is_running(pod: ReadOnlyDocument) -> bool:
-    """The volume guard has succeeded, and the process has not exited since."""
+    """Returns whether the volume guard has succeeded, and the process has not exited since."""
     status = pod.get("status") or {}
     states = [each.get("state") or {} for each in status.get("containerStatuses") or ()]
     return status.get("phase") == "Running" and all("running" in state for state in states)
 
 
 def guard_exit_code(pod: ReadOnlyDocument) -> int | None:
-    """Last exit code of the volume guard."""
+    """Returns the last exit code of the volume guard."""
     for status in pod.get("status", {}).get("initContainerStatuses") or ():
         for moment in ("state", "lastState"):
             ended = (status.get(moment) or {}).get("terminated")
@@ -62,7 +62,7 @@ def by_ordinal(prefix: str, documents: Iterable[ReadOnlyDocument]) -> dict[int, 
 
 
 def is_rolling(stateful_set: ReadOnlyDocument | None) -> bool:
-    """Whether some of its pods still have to be replaced."""
+    """Returns whether some of its pods still have to be replaced."""
     if stateful_set is None:
         return False
     status = stateful_set.get("status") or {}

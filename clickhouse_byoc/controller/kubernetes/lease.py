@@ -42,7 +42,8 @@ log = structlog.get_logger("lease")
 
 
 class Lease:
-    """`holder` is the pod, so a restarted container keeps the lease of its pod."""
+    """Lets only one controller act. `holder` is the pod, so a restarted container keeps its
+    lease."""
 
     def __init__(
         self, client: Client, holder: str, clock: Callable[[], float] = time.monotonic

@@ -8,7 +8,8 @@ from clickhouse_byoc.controller.kubernetes.client import KubeClient
 
 
 def operator_login(kube: KubeClient, namespace: str, secret: str) -> Login | None:
-    """None until the Secret of the warehouse has the password."""
+    """Returns the controller's database login, or None until the warehouse's Secret has the
+    password."""
     data = (kube.find("Secret", namespace, secret) or {}).get("data") or {}
     key = PASSWORD_KEYS[OPERATOR_USER]
     password = password_in({key: base64.b64decode(data.get(key, "")).decode()}, key)

@@ -11,10 +11,8 @@ MAX_CACHE_ENTRIES = 20_000
 
 
 class ParsedObjects(Generic[T]):
-    """Most passes read objects that have not changed since the last one.
-
-    Comparison is by identity, because the cluster cache returns the same document until it changes.
-    """
+    """Caches parsed objects, because most passes read objects that have not changed. Documents are
+    compared by identity: the cluster cache returns the same one until it changes."""
 
     def __init__(self, understand: Callable[[Document], T]) -> None:
         self.understand = understand

@@ -18,8 +18,8 @@ def progress_text(progress: Progress) -> str:
 
 
 def progress_from(text: str) -> Progress | None:
-    """None if there is none, or if another release wrote it in another form. Measuring then starts
-    again."""
+    """Parses the note. Returns None if there is none, or if another release wrote it in another
+    form. Measuring then starts again."""
     try:
         note = json.loads(text)
         note |= {name: datetime.fromisoformat(note[name]) for name in MOMENTS}

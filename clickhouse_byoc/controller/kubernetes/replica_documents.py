@@ -129,8 +129,11 @@ def annotations_of(document: ReadOnlyDocument | None) -> Mapping[str, str]:
 
 
 def notes_on_claim(claim: ReadOnlyDocument | None) -> Mapping[str, str]:
-    """A claim without a record is of an earlier release, or Kubernetes has just created it. So its
-    replica may have had clients, and may have had them on another volume."""
+    """Returns the notes on a replica's claim.
+
+    A claim without a record is of an earlier release, or Kubernetes has just created it. So its
+    replica may have had clients, and may have had them on another volume.
+    """
     if claim is None or ON_RECORD in annotations_of(claim):
         return annotations_of(claim)
     born = moment_from(claim["metadata"]["creationTimestamp"])
@@ -208,7 +211,7 @@ def condition_since(pod: ReadOnlyDocument | None, kind: str) -> datetime | None:
 
 
 def trouble_of(pod: ReadOnlyDocument | None) -> tuple[Trouble | None, str]:
-    """Why a pod is not ready, with the message from the node or kubelet."""
+    """Returns why a pod is not ready, with the message from the node or kubelet."""
     if pod is None:
         return None, ""
     unscheduled = condition(pod, "PodScheduled")
@@ -257,6 +260,6 @@ def container_trouble(status: ReadOnlyDocument) -> tuple[Trouble | None, str]:
 
 
 def last_message_line(ended: ReadOnlyDocument) -> str:
-    """Last line of the termination message of a container."""
+    """Returns the last line of the termination message of a container."""
     lines = str(ended.get("message") or "").strip().splitlines()
     return lines[-1] if lines else ""

@@ -72,8 +72,8 @@ class KubeReplicaVolumes:
         return one
 
     def is_torn(self, service: Service, replica: ReplicaSeen) -> bool:
-        """Whether a pod that does not get ready has an earlier definition, or lacks its Secret.
-        Secrets cannot be watched, so that is asked only of such a pod."""
+        """Returns whether a pod that does not get ready has an earlier definition, or lacks its
+        Secret. Secrets cannot be watched, so this is checked only for such a pod."""
         name, namespace = own_secret_name(service, replica.rid), service.namespace
         born = replica.pod_created_at
         if replica.pod is not PodPhase.STARTING or not born or self.clock() - born < USUAL_START:
@@ -90,8 +90,11 @@ class KubeReplicaVolumes:
     def rebuild(
         self, deployment: Deployment, warehouse: Warehouse, service: Service, replica: ReplicaSeen
     ) -> None:
-        """With the present definition. A server that runs is left alone. A pod that has not
-        started is deleted, because it may wait for objects of another definition."""
+        """Creates the objects of a replica again, with the present definition.
+
+        A server that runs is left alone. A pod that has not started is deleted, because it may wait
+        for objects of another definition.
+        """
         rid, namespace = replica.rid, service.namespace
         claim = self.kube.read(CLAIM, namespace, service.claim_name(rid))
         if claim is None:
@@ -129,8 +132,8 @@ class KubeReplicaVolumes:
             self.expand_claim(claim, size_gib)
 
     def expand_claim(self, claim: Document, size_gib: int) -> None:
-        """If it is smaller. A server needs space to start and to hand over its data. A storage
-        class may forbid it, and the replica is replaced in any case."""
+        """Enlarges the claim if it is smaller, because a server needs space to start and to hand
+        over its data. A storage class may forbid that, and the replica is replaced in any case."""
         meta, wanted = claim["metadata"], f"{size_gib}Gi"
         if size_of(claim) < quantity(wanted):
             change = {"spec": {"resources": {"requests": {"storage": wanted}}}}

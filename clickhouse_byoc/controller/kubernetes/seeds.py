@@ -71,7 +71,8 @@ class KubeSeeds:
         self.kube.delete("Pod", service.namespace, packer_name(service, rid))
 
     def close(self, service: Service, rid: str, source: str) -> None:
-        """Its running pod stays. Later ones are like those of any replica."""
+        """Marks the seed as verified, and removes its init container. The running pod stays, and
+        later pods are like those of any replica."""
         self.delete_packer(service, rid)
         notes = {SEED: seed_text(SeedRecord(phase=SeedPhase.VERIFIED, source=source))}
         if not replace_init_container(self.kube, service, rid, name=CONTAINER, notes=notes):

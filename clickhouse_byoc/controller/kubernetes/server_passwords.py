@@ -53,7 +53,8 @@ class ServerPasswords:
         update_mounted_files(self.kube, warehouse.namespace, pods, self.clock())
 
     def desired_secret(self, warehouse: Warehouse) -> Manifest | None:
-        """None if a password is missing, or if the warehouse is being deleted."""
+        """Returns the Secret for the servers, or None if a password is missing or the warehouse is
+        being deleted."""
         found = self.secret(warehouse, warehouse.secret_name)
         lacking = lacking_in(found.get("data") or {})
         if warehouse.deleting or any(key in lacking for key in PASSWORD_KEYS.values()):
@@ -67,7 +68,8 @@ class ServerPasswords:
         return passwords_manifest(warehouse, accepted, collections_key(data, credentials))
 
     def lasting_key(self, warehouse: Warehouse) -> str:
-        """A secret of the warehouse that never changes. Empty until it has credentials."""
+        """Returns a secret of the warehouse that never changes. It is empty until the warehouse has
+        credentials."""
         coded = self.secret(warehouse, warehouse.secret_name).get("data") or {}
         credentials = {key: decode_base64(value) for key, value in coded.items()}
         try:

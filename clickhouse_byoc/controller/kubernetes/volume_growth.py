@@ -42,7 +42,7 @@ class Expansion:
 def pending_expansions(
     sets: Iterable[Mapping[str, Any]], claims: Iterable[Mapping[str, Any]]
 ) -> Iterator[Expansion]:
-    """Claims smaller than their StatefulSet wants. Claims never shrink."""
+    """Yields the claims that are smaller than their StatefulSet wants. Claims never shrink."""
     wanted = dict(wanted_sizes(sets))
     for claim in claims:
         name = claim["metadata"]["name"]
@@ -53,7 +53,7 @@ def pending_expansions(
 
 
 def wanted_sizes(sets: Iterable[Mapping[str, Any]]) -> Iterator[tuple[str, str]]:
-    """Sizes by claim name, without the number of the pod."""
+    """Yields each claim's name, without the number of the pod, and its size."""
     for each in sets:
         metadata = each["metadata"]
         for name, size in (metadata.get("annotations") or {}).items():

@@ -8,7 +8,8 @@ from prometheus_client.registry import Collector
 from clickhouse_byoc.controller.kubernetes.cached_client import CachedKube
 
 LABELS = ["kind", "of_namespace"]
-"""Not `namespace`, because Prometheus uses that for the namespace of the scraped pod."""
+"""The label is not `namespace`, because Prometheus uses that for the namespace of the scraped
+pod."""
 
 
 class WatchMetrics(Collector):

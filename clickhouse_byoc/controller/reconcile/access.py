@@ -43,7 +43,8 @@ class Database:
     peers: Sequence[Peer]
     """Replicas that serve clients."""
     running: Sequence[Peer]
-    """These, and replicas that are being added or removed. The database user can log in to all."""
+    """The serving replicas, and those that are being added or removed. The database user can log in
+    to all of them."""
 
 
 def reconcile_access(key: Key, world: World) -> timedelta | None:
@@ -83,8 +84,8 @@ def close_others(wanted: Set[str], world: World) -> Set[str]:
 
 
 def close(session: Session, world: World) -> None:
-    """While all services of its warehouse are asleep, the account stays as a reminder of the
-    database user, which nobody can use in the meantime."""
+    """Closes a session. While all services of its warehouse are asleep, the database user cannot be
+    dropped, but nobody can use it either. The account then stays as a reminder."""
     objects = world.access.objects
     objects.revoke(session)
     found = world.cluster.warehouse(Key(NAMESPACE, session.warehouse))
@@ -98,7 +99,8 @@ def close(session: Session, world: World) -> None:
 
 
 def try_open_session(request: AccessRequest, state: State, world: World, now: datetime) -> State:
-    """Unchanged, but with a message, if something prevents it for now."""
+    """Opens or maintains the session. If something prevents that for now, returns the same state
+    with a message."""
     try:
         if state.phase is Phase.ACTIVE:
             return maintain_session(request, state, world, now)
@@ -143,7 +145,7 @@ def has_roles(request: AccessRequest) -> bool:
 
 
 def database_for(request: AccessRequest, world: World) -> Database | None:
-    """None if the request is not about a database."""
+    """Returns the request's database, or None if the request is not about one."""
     if not (request.service and request.scopes & IN_SQL):
         return None
     service = world.cluster.service(Key(NAMESPACE, request.service))
@@ -186,7 +188,8 @@ def admit_to_database(
 
 
 def exposure_problem(user: Login, database: Database, world: World) -> str | None:
-    """Replicas keep the setting with which they were created until others replace them."""
+    """Returns a problem if a replica shows query texts to every user. Replicas keep the setting
+    with which they were created until others replace them."""
     for peer in database.running:
         if world.access.sql.sees_query_texts(user, peer):
             return (

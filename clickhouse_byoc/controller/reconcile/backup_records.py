@@ -18,8 +18,8 @@ log = structlog.get_logger("controller")
 
 
 def finds_more_backups(step: BackupStep, place: Place | None, records: BackupRecords) -> bool:
-    """Whether the step was decided without backups whose objects are missing. Those may need the
-    files that it erases, or be the backup that it schedules."""
+    """Returns whether the step was decided without backups whose objects are missing. Those may
+    need the files that it erases, or be the backup that it schedules."""
     backup = step.backup
     if step.action in DESTRUCTIVE_ACTIONS and backup and backup.done and backup.place:
         return records.find_in(backup.place)

@@ -161,7 +161,8 @@ def serving_replicas(primary: Service | None, world: World) -> tuple[str, ...]:
 def sleep_state(
     primary: Service | None, siblings: Sequence[Service], world: World
 ) -> Sleeping | None:
-    """According to its object; not if it was stopped manually."""
+    """Returns the primary's sleep as its object records it. A primary that was stopped by hand is
+    not asleep."""
     if primary is None or primary.deleting or primary.desired is Desired.STOPPED:
         return None
     found = world.cluster.service(Key(primary.namespace, primary.name))
@@ -253,7 +254,8 @@ def take_step(
 
 
 def apply_patches(step: BackupStep, view: BackupsPass, tools: BackupTools, now: datetime) -> None:
-    """While a backup waits for lightweight updates, which only a merge would apply otherwise."""
+    """Applies the lightweight updates for which a backup waits. Otherwise only a merge would apply
+    them."""
     backup, progress = step.backup, view.seen.progress
     if step.action is not BackupAction.FOLLOW or backup is None or backup.sent:
         return
@@ -280,7 +282,8 @@ def describe(backup: Backup) -> str:
 
 
 def with_databases(backup: Backup, view: BackupsPass, tools: BackupTools) -> Backup:
-    """The databases that exist at the start. Databases created later are in the next backup."""
+    """Adds the databases that exist at the start. Databases created later are in the next
+    backup."""
     login, peer = view.peer(backup.rid)
     shared, local = tools.sql.databases(login, peer)
     others = [other for other in view.peers if other.rid != backup.rid and not other.read_only]
@@ -318,7 +321,8 @@ def send(backup: Backup, view: BackupsPass, tools: BackupTools) -> None:
 
 
 def verify_backup(backup: Backup, view: BackupsPass, tools: BackupTools) -> Backup:
-    """With its table statistics, and incomplete if it holds parts from before a mutation."""
+    """Returns the backup with its table statistics. It is incomplete if it holds parts from before
+    a mutation."""
     if backup.place is None:
         return backup
     try:

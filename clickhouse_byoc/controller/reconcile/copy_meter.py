@@ -22,7 +22,7 @@ from clickhouse_byoc.scaling.time_limits import Limits
 
 
 def source_contents(databases: Databases, login: Login, serving: Sequence[Peer]) -> Contents | None:
-    """What there is to copy, according to the first replica that responds."""
+    """Returns what there is to copy, according to the first replica that responds."""
     for peer in sorted(serving, key=lambda peer: peer.read_only):
         with suppress(ClusterError):
             return databases.contents(login, peer)
@@ -37,7 +37,8 @@ class CopyMeter:
     now: datetime
 
     def source(self, survivors: Sequence[Peer]) -> Contents | None:
-        """The most that any replica has: one that serves may be behind itself."""
+        """Returns the most that any survivor has, because a serving replica may itself be
+        behind."""
         found = (source_contents(self.databases, self.login, [peer]) for peer in survivors)
         return max(filter(None, found), key=lambda contents: contents.bytes, default=None)
 

@@ -12,14 +12,17 @@ from clickhouse_byoc.controller.reconcile.service import World
 from clickhouse_byoc.warehouses.server.storage_profiles import uses_bucket
 
 FOLDERS = (REPLICAS, SHARED, OWN)
-"""Not the whole prefix, under which backups are too if both share a bucket."""
+"""Only these folders are erased. The prefix also holds the backups, if they share the data
+bucket."""
 REFUSAL_TIMEOUT = timedelta(minutes=3)
 
 
 def erase_data(warehouse: Warehouse, deployment: Deployment, world: World) -> bool:
-    """False while there is more to erase. A server deletes only objects that it knows and does not
-    share, and only if it runs. A bucket that keeps refusing must not hold up the deletion, so an
-    event reports that."""
+    """Erases the warehouse's objects, and returns False while there is more to erase.
+
+    A server deletes only objects that it knows and does not share, and only if it runs. A bucket
+    that keeps refusing must not hold up the deletion, so an event reports that.
+    """
     bucket = warehouse.data_bucket or deployment.data_bucket
     if warehouse.retention is not Retention.DELETE or not uses_bucket(warehouse) or not bucket:
         return True

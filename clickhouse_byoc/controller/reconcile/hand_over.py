@@ -9,7 +9,8 @@ from clickhouse_byoc.warehouses.server.inventory import Check
 
 
 def check_for(replica: ReplicaSeen, service: Service, *, data_stays: bool) -> Check | None:
-    """The check before its next step towards removal. Users cannot write to a read-only replica."""
+    """Returns the check that must pass before the replica's next step towards removal. A read-only
+    replica needs none, because users cannot write to it."""
     if replica.staying or replica.abandoned or service.read_only or not data_stays:
         return None
     if replica.probe is None:
@@ -21,7 +22,8 @@ def check_for(replica: ReplicaSeen, service: Service, *, data_stays: bool) -> Ch
 
 
 def copy_target(rid: str, survivors: Sequence[Peer]) -> Peer | None:
-    """Always the same replica: one of its own service if possible, and one that can insert."""
+    """Returns the replica to copy to, which is always the same one. It can insert, and belongs to
+    the same service if possible."""
     able = [peer for peer in survivors if peer.rid != rid and not peer.read_only]
     own = [peer for peer in able if peer.service == survivors[0].service]
     return min(own or able, key=lambda peer: peer.rid, default=None)

@@ -38,7 +38,7 @@ log = structlog.get_logger("pipes")
 
 
 def reconcile_pipe(key: Key, world: World) -> timedelta | None:
-    """Time until the next pass; None if the pipe is gone."""
+    """Runs one pass. Returns the time until the next one, or None if the pipe is gone."""
     tools = world.pipes
     pipe = tools.objects.pipe(key) if tools else None
     if tools is None or pipe is None or (pipe.deleting and not pipe.finalizing):
@@ -89,13 +89,14 @@ def with_warehouse_noted(reading: Reading, site: Site) -> Reading:
 
 
 def must_record_first(pipe: Pipe, decision: PipeDecision, reading: Reading) -> bool:
-    """Halting removes the evidence for the end of a pipe."""
+    """Returns whether the status must be written before the step, because halting a pipe removes
+    the evidence of why it ended."""
     noted = any(pipe.status.notes.get(name, "") != value for name, value in reading.notes.items())
     return noted or decision.phase in (PipePhase.FAILED, PipePhase.COMPLETED)
 
 
 def take_step(action: PipeAction, site: Site, tools: PipeTools) -> bool:
-    """Whether nothing is left of the pipe."""
+    """Takes the step, and returns whether nothing is left of the pipe."""
     driver = tools.drivers[site.pipe.kind]
     if action is PipeAction.START:
         check_destinations(site, tools)
@@ -106,7 +107,8 @@ def take_step(action: PipeAction, site: Site, tools: PipeTools) -> bool:
 
 
 def check_destinations(site: Site, tools: PipeTools) -> None:
-    """Only for a pipe that does not read yet: one bad answer of DNS must not end one that does."""
+    """Refuses a source outside the destinations. A pipe that already reads is not checked, because
+    one bad answer of DNS must not end it."""
     if site.pipe.is_current and site.pipe.status.phase is not PipePhase.PROVISIONING:
         return
     try:

@@ -69,7 +69,8 @@ class ReplicaReports:
         )
 
     def reference(self, sources: Sequence[Peer]) -> Names:
-        """Databases of the warehouse: all that any of these has, unless they were dropped."""
+        """Returns the databases of the warehouse: all that any of the sources has, unless they were
+        dropped."""
         found: dict[str, str] = {}
         for names in self.ask(self.names, sources):
             found = {**names, **found}

@@ -127,7 +127,8 @@ def note_progress(rids: Sequence[str], context: StepContext) -> None:
 
 
 def warm_cache(context: StepContext, rid: str) -> None:
-    """It is tried once, so that neither an error nor a crash holds up the change."""
+    """Starts to fill the replica's cache. It is tried only once, so that neither an error nor a
+    crash holds up the change."""
     context.cluster.note(context.service, rid, {names.WARMING_SINCE: moment_text(context.now)})
     serving = [context.peer(each.rid) for each in context.replicas.values() if each.up]
     peer, limit = context.peer(rid), context.limits.warm_up
@@ -312,7 +313,8 @@ def resume(context: StepContext, rid: str) -> None:
 
 
 def delete(context: StepContext, rid: str) -> None:
-    """Nothing has verified the volume of a replica that was never condemned, so that stays."""
+    """Deletes a replica. If it was never condemned, nothing has verified its volume, so that
+    stays."""
     unverified = context.must_evict and context.replicas[rid].removing_since is None
     if context.replicas[rid].seed_open or not context.replicas[rid].whole:
         context.cluster.seeds.delete_packer(context.service, rid)

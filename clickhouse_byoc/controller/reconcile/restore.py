@@ -116,7 +116,8 @@ def replicas_behind(
 
 
 def settled_replicas(primary: Service | None, world: World) -> tuple[str, ...]:
-    """The primary's replicas once all of them serve, so that each gets the databases at once."""
+    """Returns the primary's replicas once all of them serve, so that each gets the databases at
+    once."""
     if primary is None:
         return ()
     found = world.cluster.service(Key(primary.namespace, primary.name))

@@ -79,7 +79,7 @@ class SeedSteps:
             self.note(peer, seed, doubt)
 
     def reference(self, seed: SeedRecord) -> Peer:
-        """Its source, or another replica if that has been replaced since."""
+        """Returns the seed's source, or another replica if the source has been replaced since."""
         if not self.survivors:
             raise ClusterError("no replica serves with which it could be compared")
         return min(self.survivors, key=lambda peer: peer.rid != seed.source)

@@ -96,7 +96,7 @@ class World:
     access: AccessTools
     keepers: KeeperReports = field(default_factory=HttpKeeperReports)
     recovery: RecoveryTools | None = None
-    """None where no Keeper runs."""
+    """This is None where no Keeper runs."""
     pipes: PipeTools | None = None
     limits: Limits = field(default_factory=Limits)
     ask: MapFunction = map_sequentially
@@ -120,7 +120,7 @@ class ServicePass:
 
 
 def reconcile_service(key: Key, world: World) -> timedelta | None:
-    """Time until the next pass; None if the service is gone."""
+    """Runs one pass. Returns the time until the next one, or None if the service is gone."""
     found = world.cluster.service(key)
     if found is None:
         return None
@@ -145,8 +145,8 @@ def reconcile_service(key: Key, world: World) -> timedelta | None:
 
 
 def withdraw_rejected_stop(seen: ServiceSeen, cluster: Cluster) -> None:
-    """Left in the spec, it would suspend backups, and take effect when the last secondary is
-    deleted."""
+    """Sets a rejected stop back to Running. Left in the spec, it would suspend backups, and take
+    effect when the last secondary is deleted."""
     verdict = seen.stop_verdict
     if verdict.refusal and cluster.withdraw_stop(seen.service):
         message = f"spec.desired was set back to Running: {verdict.message}"
@@ -162,7 +162,7 @@ def observe_and_decide(
 
 
 def refresh_cache(view: ServicePass, world: World) -> bool:
-    """Whether the cached state was refreshed, so that the decision should be repeated."""
+    """Refreshes the cache. Returns whether it did, in which case the decision must be repeated."""
     service = view.seen.service
     own = [
         Peer(rid=rid, service=service.name, address=address)

@@ -90,7 +90,7 @@ def keeper_has_majority(found: tuple[Warehouse, Reported] | None) -> bool:
 
 
 def survivors_of(service: Service, peers: Sequence[Peer]) -> list[Peer]:
-    """Replicas that can prove that they have all parts: those of this service, then those of other
-    services that write."""
+    """Returns the replicas that can prove that they have all parts: first those of this service,
+    then those of other services that write."""
     able = [peer for peer in peers if peer.service == service.name or not peer.read_only]
     return sorted(able, key=lambda peer: peer.service != service.name)

@@ -50,13 +50,15 @@ class StepContext:
         return [peer for peer in self.survivors if peer.rid != rid]
 
     def survivors_and_siblings(self, rid: str, test: Callable[[ReplicaSeen], bool]) -> list[Peer]:
-        """The other survivors, and those of its own service that respond and pass the test."""
+        """Returns the other survivors, and those of its own service that respond and pass the
+        test."""
         listed = {rid, *(peer.rid for peer in self.survivors)}
         own = [r for r in self.replicas.values() if r.probe and r.rid not in listed and test(r)]
         return [*self.others(rid), *(self.peer(replica.rid) for replica in own)]
 
     def sources(self, rid: str) -> Sequence[Peer]:
-        """Other running replicas that have the warehouse's data, whether they serve or not."""
+        """Returns the other running replicas that have the warehouse's data, whether they serve or
+        not."""
         return self.survivors_and_siblings(rid, lambda r: r.usable) or self.readers
 
 

@@ -53,7 +53,7 @@ NOT_READY = Reason.KEEPER_NOT_READY
 REFUSALS = frozenset({Reason.NO_TDE_KEY, Reason.NO_ENGINE})
 REPAIRS = frozenset({Reason.OBJECTS_DIFFER, Reason.CREDENTIALS_RESTORED})
 DESTRUCTIVE_ACTIONS = frozenset({Action.RECORD_MEMBERS, Action.DELETE_VOLUME})
-"""Require fresh state instead of the cache."""
+"""These actions require fresh state instead of the cache."""
 
 
 def reconcile_warehouse(key: Key, world: World) -> timedelta | None:
@@ -100,7 +100,7 @@ class WarehousePass:
 
     @property
     def warehouse_to_record(self) -> Warehouse:
-        """With the members that are going to be recorded."""
+        """Returns the warehouse with the members that are going to be recorded."""
         if self.step.action is Action.RECORD_MEMBERS:
             return replace(self.warehouse, recorded=self.members.ensemble)
         return self.warehouse
@@ -156,7 +156,8 @@ def with_keeper_data(view: WarehousePass, world: World) -> WarehousePass:
 
 
 def current_warehouse(key: Key, world: World) -> tuple[Warehouse, Reported] | None:
-    """Removals require fresh state instead of the cache."""
+    """Returns the warehouse. If it is being deleted, it is read afresh instead of from the
+    cache."""
     found = world.cluster.warehouse(key)
     if found is None or not found[0].deleting:
         return found
@@ -166,7 +167,8 @@ def current_warehouse(key: Key, world: World) -> tuple[Warehouse, Reported] | No
 
 
 def refusal_step(deployment: Deployment, warehouse: Warehouse) -> Step | None:
-    """Only checked for a new warehouse, before anything is created."""
+    """Returns a step that waits if a new warehouse lacks its engine. This is checked only before
+    anything is created."""
     if warehouse.deleting or warehouse.finalizing:
         return None
     problem = missing_engine(deployment, warehouse)
@@ -296,7 +298,7 @@ def report(view: WarehousePass, reported: Reported, world: World) -> None:
 
 
 def upgrade_wait_changed(before: Mapping[str, Any], current: Condition) -> bool:
-    """Whether an upgrade starts to wait, or stops waiting and starts."""
+    """Returns whether an upgrade starts to wait, or stops waiting and starts."""
     told = {c["type"]: c["status"] == "True" for c in before.get("conditions") or ()}
     return told.get(current.type, True) is not current.holds
 
@@ -318,7 +320,8 @@ def phase_of(view: WarehousePass, before: str | None) -> str:
 
 
 def is_founded(view: WarehousePass, reported: Reported) -> bool:
-    """From then on, services can rely on it, because no member may start without data any more."""
+    """Returns whether Keeper has been founded. From then on, services can rely on it, because no
+    member may start without data any more."""
     told_before = bool((reported.status.get("keeper") or {}).get("founded"))
     written = view.warehouse.ensemble.founded and not view.observed.objects_differ
     return told_before or written

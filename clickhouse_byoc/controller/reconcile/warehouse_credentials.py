@@ -8,8 +8,11 @@ from clickhouse_byoc.warehouses.server.credentials import CredentialsSeen
 
 
 def credentials_step(warehouse: Warehouse, seen: CredentialsSeen, *, has_run: bool) -> Step | None:
-    """None if the Secret is complete. Running servers keep the internal passwords with which they
-    started, so new ones would stop replication at the next restart."""
+    """Returns the step that completes the Secret, or None if it is complete.
+
+    Running servers keep the internal passwords with which they started, so new ones would stop
+    replication at the next restart.
+    """
     secret = f"Secret {warehouse.secret_name}"
     if seen.restorable:
         action, reason = Action.MAKE, Reason.CREDENTIALS_RESTORED

@@ -51,7 +51,7 @@ class Keyring:
 def observe_keys(
     warehouse: Warehouse, deployment: Deployment, cluster: Cluster, data_keys: DataKeys
 ) -> Keyring | None:
-    """None if the warehouse is not encrypted, or is being deleted."""
+    """Returns the data keys, or None if the warehouse is not encrypted or is being deleted."""
     encryption = warehouse.encryption
     if encryption is None or warehouse.deleting:
         return None

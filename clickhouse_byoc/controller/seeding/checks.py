@@ -19,7 +19,8 @@ class SeedChecks:
     source: Peer
 
     def register_databases(self) -> Doubt | None:
-        """For a database that was dropped meanwhile, the statement would bring it back."""
+        """Registers the replica's databases in Keeper. One that was dropped meanwhile is a doubt,
+        because the statement would bring it back."""
         unregistered = self.rows(self.replica, statements.UNREGISTERED_DATABASES)
         existing = {row["uuid"] for row in self.rows(self.source, statements.DATABASES)}
         for row in unregistered:
@@ -30,7 +31,7 @@ class SeedChecks:
         return None
 
     def verify(self) -> Doubt | None:
-        """None if the replica may serve."""
+        """Compares the replica with its source, and returns None if it may serve."""
         for row in self.rows(self.replica, statements.REJECTED_PARTS):
             why = f"its server set aside {row['name']} of {row['database']}.{row['table']}"
             return Doubt(why, final=True)
@@ -58,7 +59,7 @@ class SeedChecks:
             self.sql.run(self.login, self.source.address, statement)
 
     def differing_comments(self, table: Table) -> dict[str, str]:
-        """Those of the source, by column."""
+        """Returns the source's comment for each column whose comment differs."""
         query = statements.comments(table.database, table.name)
         own, wanted = (
             {row["name"]: row["comment"] for row in self.rows(peer, query)}

@@ -45,8 +45,11 @@ class KeeperRegistry:
         return self.schema(header, database)
 
     def schema(self, header: Header, database: Database) -> Schema | None:
-        """Each statement raises max_log_ptr in the transaction in which it changes definitions.
-        Parts are read afterwards, which keeps short the time in which none may run."""
+        """Reads a consistent schema of the database.
+
+        Each statement raises max_log_ptr in the transaction in which it changes definitions. Parts
+        are read afterwards, which shortens the time in which no statement may run.
+        """
         source, counter = header.seed.source, f"{database.keeper_path}/max_log_ptr"
         with keeper_session(self.address) as keeper:
             before = keeper.get(counter)
@@ -77,7 +80,8 @@ class KeeperRegistry:
             return any(keeper.get(path) is not None for path in paths)
 
     def register(self, table: SourceTable, rid: str) -> None:
-        """The write to `replicas` tells the others that there is a new one, as the server does."""
+        """Registers the replica in Keeper. Like a server, it writes to `replicas` to notify the
+        others."""
         path, nodes = replica_path(table.keeper_path, rid), lost_replica(table, rid)
         with keeper_session(self.address) as keeper:
             host = keeper.get(f"{path}/host")
@@ -92,7 +96,8 @@ class KeeperRegistry:
 
 
 def responding_member(hosts: Sequence[str]) -> str:
-    """Servers know more hosts than a warehouse has members."""
+    """Returns the first host that responds. Servers know more hosts than a warehouse has
+    members."""
     errors = []
     for host in hosts:
         try:
@@ -110,7 +115,8 @@ def read_children(keeper: KeeperSession, path: str) -> dict[str, bytes]:
 
 
 def read_structure(keeper: KeeperSession, path: str, source: str) -> Mapping[str, bytes]:
-    """It matches the definition in the database only once the source has run every ALTER."""
+    """Reads the source's structure of a table. It matches the definition in the database only once
+    the source has run every ALTER."""
     own = [f"{replica_path(path, source)}/{name}" for name in STRUCTURE]
     shared, *nodes = keeper.get_all([f"{path}/metadata", *own])
     structure = {name: node.data for name, node in zip(STRUCTURE, nodes, strict=True) if node}

@@ -24,7 +24,7 @@ class Definition:
 
 
 Definitions = Mapping[str, Definition]
-"""By object name."""
+"""Maps the name of each object to its definition."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -44,8 +44,8 @@ class DatabaseCopier:
         return sorted(found)
 
     def copy(self, login: Login, leaver: Peer, taker: Peer) -> None:
-        """Objects may depend on each other, so failures are retried. Raises the first error if a
-        whole round makes no progress."""
+        """Creates on `taker` the objects that only `leaver` has. Objects may depend on each other,
+        so failures are retried. Raises the first error if a whole round makes no progress."""
         left = list(self.missing_definitions(login, leaver, taker).values())
         while left:
             failed: dict[Definition, SqlError] = {}
@@ -101,7 +101,8 @@ class DatabaseCopier:
         }
 
     def workloads(self, login: Login, leaver: Peer, taker: Peer) -> Definitions:
-        """Servers of earlier releases keep them on their volume."""
+        """Returns the workloads that only `leaver` has. Servers of earlier releases keep them on
+        their volume."""
         if not self.rows(login, leaver, statements.HAS_WORKLOADS):
             return {}
         here = self.rows(login, leaver, statements.WORKLOADS)

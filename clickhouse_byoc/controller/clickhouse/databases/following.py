@@ -27,10 +27,11 @@ class DatabaseFollower:
     def dropped_databases(
         self, peer: Peer, vanished: Names, since: datetime, others: Sequence[Peer]
     ) -> list[str]:
-        """The UUIDs that a user dropped on this replica. Raises SqlError if that is not known yet.
+        """Returns the UUIDs that a user dropped on this replica.
 
-        `DROP DATABASE` removes the replica from the database in Keeper. A replica that detached it,
-        or lost its volume, is still registered there.
+        Raises SqlError if that is not known yet. `DROP DATABASE` removes the replica from the
+        database in Keeper. A replica that detached it, or lost its volume, is still registered
+        there.
         """
         held = {other: self.names(other) for other in others}
         self.sql.run(self.login, peer.address, change_statements.FLUSH_LOGS)
@@ -45,7 +46,8 @@ class DatabaseFollower:
     def was_dropped(
         self, peer: Peer, name: str, since: datetime, witnesses: Mapping[Peer, str]
     ) -> bool:
-        """`witnesses` still have the database, each under the name given."""
+        """Returns whether a user dropped the database on this replica. `witnesses` are the replicas
+        that still have it, each with the name that it has there."""
         logged = self.rows(peer, change_statements.drop_time(name, since))
         if not witnesses:
             return bool(logged)
@@ -61,8 +63,9 @@ class DatabaseFollower:
         return not (logged and any(self.is_used(one, name, logged[0]["at"]) for one in witnesses))
 
     def is_used(self, witness: Peer, name: str, since_us: int) -> bool:
-        """A client that creates the database again may reach a replica that still has the old one.
-        It then holds the client's new tables."""
+        """Returns whether a client has created the database again since then. Such a client may
+        reach a replica that still has the old database, which then holds the client's new
+        tables."""
         self.sql.run(self.login, witness.address, change_statements.FLUSH_LOGS)
         return bool(self.rows(witness, change_statements.create_time(name, since_us)))
 
@@ -84,8 +87,11 @@ class DatabaseFollower:
             self.sql.run(self.login, peer.address, statement, statements.UNCHECKED_DROP)
 
     def set_aside(self, peer: Peer, uuid: str) -> str | None:
-        """Statements only take names, and a client can give a name to another database at any time.
-        So this returns a name that no client uses, once the database with this UUID has it."""
+        """Renames the database with this UUID to a name that no client uses, and returns that name.
+
+        Statements only take names, and a client can give an ordinary name to another database at
+        any time.
+        """
         name, aside = self.names(peer).get(uuid), uuid + IN_TRANSIT
         if name is None or name == aside:
             return name

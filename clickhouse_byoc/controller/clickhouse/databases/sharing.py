@@ -35,8 +35,8 @@ from clickhouse_byoc.warehouses.server.sharing_plan import (
 )
 
 SHORT_TIMEOUT_SETTINGS = {"receive_timeout": 10}
-"""Seconds to wait for the tables. The statement outlives a client that gives up, by default for 5
-minutes, and blocks reads of `system.databases.engine_full` on that replica."""
+"""The seconds to wait for the tables. The statement goes on after its client has given up, by
+default for 5 minutes, and blocks reads of `system.databases.engine_full` on that replica."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -87,7 +87,8 @@ class DatabaseSharing:
             self.drop_original(one)
 
     def find_originals(self) -> tuple[list[Original], tuple[Peer, Row] | None]:
-        """The originals, and the replicated database with this name if a replica has one."""
+        """Returns the originals, and the replicated database with this name if a replica has
+        one."""
         originals, shared = [], None
         for peer in self.peers:
             for row in self.rows(peer, statements.DATABASE_ENGINES):
@@ -114,7 +115,8 @@ class DatabaseSharing:
         return tables
 
     def check_rows(self, original: Original) -> None:
-        """Only the active parts of MergeTree tables can be moved."""
+        """Refuses to share a database with rows that cannot be moved. Only the active parts of
+        MergeTree tables can be moved."""
         replica = ReplicaInventory(sql=self.sql, login=self.login, peer=original.peer)
         replica.flush_inserts()
         tables = [t for t in replica.tables(original.name) if not t.engine.endswith("MergeTree")]
@@ -127,7 +129,8 @@ class DatabaseSharing:
                 raise error(f"replica {original.peer.rid} has {inventory.describe(own)}")
 
     def check_calm(self, originals: Sequence[Original]) -> None:
-        """Sharing would interrupt a migration that is still running."""
+        """Raises NotYetError if the schema has changed recently. Sharing would interrupt a
+        migration that is still running."""
         statement = sharing_statements.changed_within(self.name, self.calm.total_seconds())
         if any(self.rows(one.peer, statement) for one in originals):
             raise NotYetError("its tables are still being created or changed")
@@ -266,7 +269,8 @@ class DatabaseSharing:
         self.run(original.peer, statements.drop_database(original.name), statements.UNCHECKED_DROP)
 
     def rename(self, original: Original, name: str) -> Original:
-        """Verifies afterwards that it was this database."""
+        """Renames an original database, and verifies afterwards that the name still meant that
+        database."""
         peer = original.peer
         if original.name == name:
             return original
@@ -334,7 +338,8 @@ def original_name(database: str) -> str:
 
 
 def await_tables(sql: Sql, login: Login, peer: Peer, names: Iterable[str]) -> None:
-    """Briefly. A slow replica creates them later, and the probe shows when it is done."""
+    """Waits briefly until the replica has created the tables. A slow replica creates them later,
+    and the probe shows when it is done."""
     with suppress(SqlError):
         for name in names:
             sql.run(login, peer.address, statements.sync_database(name), SHORT_TIMEOUT_SETTINGS)

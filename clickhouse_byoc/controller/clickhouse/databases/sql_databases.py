@@ -131,7 +131,7 @@ class SqlDatabases:
         await_tables(self.sql, login, peer, self.names(login, peer).values())
 
     def remove_default_database(self, login: Login, peer: Peer, found: Row | None) -> None:
-        """A server creates an ordinary `default` database when it first starts."""
+        """Drops the ordinary database `default`, which a server creates when it first starts."""
         if found is None or found["engine"] == "Replicated":
             return
         if found["default_tables"]:
@@ -143,7 +143,7 @@ class SqlDatabases:
         self.sql.run(login, peer.address, statements.drop_database(DEFAULT_DATABASE))
 
     def replicated_databases(self, login: Login, others: Sequence[Peer]) -> list[Row]:
-        """Databases that any other replica has, without duplicates."""
+        """Returns the databases that any other replica has, without duplicates."""
         found: dict[str, Row] = {}
         for other in others:
             with suppress(SqlError):

@@ -21,7 +21,7 @@ from clickhouse_byoc.warehouses.server.inventory import Check
 Seconds = Callable[[], float]
 
 PROBE_TTL = timedelta(seconds=1)
-"""Shorter than the time that a draining replica needs to settle, so that bursts of passes share one
+"""This is shorter than the time that a draining replica needs to settle. Bursts of passes share one
 response."""
 NAMES_TTL = timedelta(seconds=30)
 """Servers replicate databases themselves. This check finds replicas that missed one."""
@@ -38,7 +38,7 @@ class CachedResult:
 
 
 class ThrottledDatabases:
-    """Writing to a replica clears its cached state."""
+    """Caches the responses of replicas. Writing to a replica clears its cached state."""
 
     def __init__(self, inner: Databases, seconds: Seconds = time.monotonic) -> None:
         self.inner = inner
@@ -69,7 +69,7 @@ class ThrottledDatabases:
         return probe
 
     def faults(self, login: Login, peer: Peer) -> Sequence[str]:
-        """If the replica does not answer, its last answer stands."""
+        """Returns the replica's faults. If it does not answer, returns its last answer."""
         last = self.known_faults.get(cache_key(peer))
         faults: Sequence[str] = last.value if last else ()
         if self.cached_result(self.known_faults, peer, FAULTS_TTL) is None:
@@ -237,7 +237,8 @@ class ThrottledDatabases:
             self.known_names.pop(cache_key(peer), None)
 
     def record_failure(self, peer: Peer, begun_s: float) -> None:
-        """Only timeouts count, because a refused connection does not delay anything."""
+        """Pauses queries to a replica that has timed out. A refused connection does not count,
+        because it delays nothing."""
         now_s = self.seconds()
         self.forget(peer)
         if now_s - begun_s >= SLOW_FAILURE_THRESHOLD.total_seconds():
@@ -257,5 +258,5 @@ MAX_CACHE_ENTRIES = 20_000
 
 
 def cache_key(peer: Peer) -> str:
-    """A recreated pod has another address, so it has no cached state."""
+    """Includes the address in the key, so that a recreated pod starts without cached state."""
     return f"{peer.rid}@{peer.address}"

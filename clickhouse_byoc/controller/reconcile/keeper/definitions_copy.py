@@ -59,14 +59,15 @@ def copy_condition(reason: str, message: str) -> Condition:
 
 
 def serving_address(warehouse: Warehouse, observed: WarehouseObservation) -> str | None:
-    """Of a member, if a majority is ready."""
+    """Returns the address of a ready member, or None unless a majority is ready."""
     counted = warehouse.ensemble.counted
     ready = [each for number, each in observed.members.items() if number in counted and each.ready]
     return ready[0].address if 2 * len(ready) > len(counted) else None
 
 
 def volumes_are_lost(warehouse: Warehouse, observed: WarehouseObservation) -> bool:
-    """Too few members have their data for a majority. One that is leaving may still vote."""
+    """Returns whether too few members have their data for a majority. A member that is leaving may
+    still vote."""
     voting = warehouse.ensemble.numbers_with({*COUNTED_STANDINGS, Standing.LEAVING})
     lost = sum(each.lost for number, each in observed.members.items() if number in voting)
     return bool(voting) and 2 * lost >= len(voting)

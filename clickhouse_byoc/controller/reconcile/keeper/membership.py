@@ -52,7 +52,7 @@ def member_step(warehouse: Warehouse, observed: WarehouseObservation, world: Wor
 
 
 def needs_reports(seen: EnsembleSeen) -> bool:
-    """Whether the next step depends on reports from the members."""
+    """Returns whether the next step depends on reports from the members."""
     ensemble = seen.ensemble
     as_wanted = ensemble.settled and len(ensemble.members) == seen.wanted
     return ensemble.founded and (not as_wanted or bool(seen.lost))

@@ -54,7 +54,8 @@ class Replica:
 
     @property
     def current(self) -> bool:
-        """It has run all statements: the primary never sleeps while another service is awake."""
+        """Returns whether the replica has run all statements. The primary never sleeps while
+        another service is awake."""
         return self.service.is_primary and not (self.seen.fresh or self.seen.removing)
 
 
@@ -74,7 +75,7 @@ class RecoveryPass:
     tools: RecoveryTools
 
     def advance(self) -> Warehouse:
-        """The warehouse with what is to be recorded."""
+        """Takes the next step, and returns the warehouse with the state that is to be recorded."""
         warehouse, before = self.warehouse, self.warehouse.recovery
         if before is None or warehouse.recovery_request not in ("", before.request):
             return replace(warehouse, recovery=self.begin(before))
@@ -220,7 +221,7 @@ class RecoveryPass:
 
     @cached_property
     def replicas(self) -> list[Replica]:
-        """Of all services, whether they run, sleep or are stopped."""
+        """Returns the replicas of all services, whether they run, sleep or are stopped."""
         cluster = self.world.cluster
         for service in self.services:
             cluster.refresh_cache(service)

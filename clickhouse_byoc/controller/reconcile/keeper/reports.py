@@ -20,7 +20,7 @@ VOTER = re.compile(rb"server\.(\d+)=[^;]+;participant\b")
 
 class KeeperReports(Protocol):
     def of(self, address: str) -> KeeperReport | None:
-        """None if it does not respond."""
+        """Returns the member's report, or None if it does not respond."""
         ...
 
 
@@ -44,7 +44,7 @@ class HttpKeeperReports:
 
 
 def parse_metrics(text: str) -> dict[str, float]:
-    """Keeper metrics, by name without the prefix."""
+    """Returns the Keeper metrics, by name without the prefix."""
     rows = (line.split() for line in text.splitlines() if line.startswith(PREFIX))
     return {row[0].removeprefix(PREFIX): float(row[1]) for row in rows if len(row) >= 2}
 
