@@ -26,9 +26,6 @@ theme:
     - {media: "(prefers-color-scheme: dark)", scheme: slate, primary: black}
 extra_css: [docs/site.css]
 
-plugins:
-  - search: {pipeline: [stemmer, stopWordFilter, trimmer]}
-
 markdown_extensions:
   - pymdownx.highlight
   - pymdownx.superfences
