@@ -39,6 +39,8 @@ nav:
       - First deployment on AWS: docs/first-deployment.md
       - First deployment on Google Cloud: docs/first-deployment-gcp.md
       - First deployment on Azure: docs/first-deployment-azure.md
+      - A trial on kind: docs/kind.md
+      - An existing Kubernetes cluster: docs/kubernetes.md
       - The library: docs/library.md
       - Verifying a deployment: docs/verify.md
       - Everyday commands: docs/operating.md
