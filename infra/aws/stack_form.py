@@ -8,7 +8,7 @@ from clickhouse_byoc.errors import InvalidRequestError
 from clickhouse_byoc.infra.aws.ownership import with_roles
 from clickhouse_byoc.infra.aws.preflight.site import provisioning_role
 from clickhouse_byoc.infra.config.aws.regions import REGION_ZONES, zone_names, zones_per_account
-from clickhouse_byoc.infra.config.aws.zones import FEWEST_ZONES
+from clickhouse_byoc.infra.config.aws.zones import MIN_ZONES
 from clickhouse_byoc.infra.config.stack import AwsStackConfig
 from clickhouse_byoc.infra.site import Site
 from clickhouse_byoc.infra.stack_form import StackForm
@@ -37,7 +37,7 @@ FORM = StackForm(
     regions={
         region: letters
         for region, letters in REGION_ZONES.items()
-        if zones_per_account(region) >= FEWEST_ZONES
+        if zones_per_account(region) >= MIN_ZONES
     },
     tools=("cloudformation", "terraform"),
     private_link="privateLink",
@@ -59,7 +59,7 @@ def onboarding_keys(site: Site, usual: Mapping[str, Any]) -> dict[str, Any]:
         "roleName": site.role_name,
         "roleArn": provisioning_role(site),
     }
-    zones = {"zones": list(zone_names(site.region)[:FEWEST_ZONES])}
+    zones = {"zones": list(zone_names(site.region)[:MIN_ZONES])}
     return {
         **usual,
         "name": site.name,

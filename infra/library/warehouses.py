@@ -131,4 +131,6 @@ class Service(pulumi.ComponentResource):
 def protection(opts: pulumi.ResourceOptions | None, *, default: bool) -> bool | None:
     """Returns the user's choice of `protect`, or else the default. None inherits from the
     parent."""
-    return default or None if opts is None or opts.protect is None else opts.protect
+    if opts is not None and opts.protect is not None:
+        return opts.protect
+    return True if default else None

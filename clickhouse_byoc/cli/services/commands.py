@@ -5,17 +5,19 @@ from __future__ import annotations
 import typer
 
 from clickhouse_byoc.cli.server_config import config_command
-from clickhouse_byoc.cli.services import autoscale as service_sizing
-from clickhouse_byoc.cli.services import explain as service_explain
-from clickhouse_byoc.cli.services import health as service_health
-from clickhouse_byoc.cli.services import lifecycle as service_writing
-from clickhouse_byoc.cli.services import list_show as service_reading
-from clickhouse_byoc.cli.services import logs_events as service_watching
-from clickhouse_byoc.cli.services import mysql as service_mysql
-from clickhouse_byoc.cli.services import queries as service_queries
-from clickhouse_byoc.cli.services import settings as service_settings
-from clickhouse_byoc.cli.services import sleep as service_rest
-from clickhouse_byoc.cli.services import tls as service_tls
+from clickhouse_byoc.cli.services import (
+    autoscale,
+    explain,
+    health,
+    lifecycle,
+    list_show,
+    logs_events,
+    mysql,
+    queries,
+    settings,
+    sleep,
+    tls,
+)
 from clickhouse_byoc.cli.services.zone_safety import zone_safe_inserts
 
 app = typer.Typer(
@@ -25,26 +27,26 @@ app = typer.Typer(
     add_completion=False,
     rich_markup_mode=None,
 )
-app.command("list")(service_reading.list_services)
-app.command()(service_reading.show)
-app.command()(service_explain.explain)
-app.command()(service_health.health)
-app.command()(service_queries.queries)
-app.command()(service_writing.create)
-app.command()(service_writing.scale)
-app.command()(service_writing.stop)
-app.command()(service_writing.start)
-app.command()(service_sizing.autoscale)
-app.command()(service_sizing.idle)
-app.command()(service_rest.wake)
-app.command()(service_rest.sleep)
-app.command()(service_writing.restart)
-app.command()(service_writing.rename)
-app.command()(service_tls.tls)
+app.command("list")(list_show.list_services)
+app.command()(list_show.show)
+app.command()(explain.explain)
+app.command()(health.health)
+app.command()(queries.queries)
+app.command()(lifecycle.create)
+app.command()(lifecycle.scale)
+app.command()(lifecycle.stop)
+app.command()(lifecycle.start)
+app.command()(autoscale.autoscale)
+app.command()(autoscale.idle)
+app.command()(sleep.wake)
+app.command()(sleep.sleep)
+app.command()(lifecycle.restart)
+app.command()(lifecycle.rename)
+app.command()(tls.tls)
 app.command()(config_command("service"))
-app.command()(service_settings.settings)
-app.command()(service_mysql.mysql)
+app.command()(settings.settings)
+app.command()(mysql.mysql)
 app.command("zone-safe-inserts")(zone_safe_inserts)
-app.command()(service_writing.delete)
-app.command()(service_watching.logs)
-app.command()(service_watching.events)
+app.command()(lifecycle.delete)
+app.command()(logs_events.logs)
+app.command()(logs_events.events)

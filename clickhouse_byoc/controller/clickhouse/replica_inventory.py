@@ -216,11 +216,11 @@ class ReplicaInventory:
             {row["name"] for row in one.rows(inventory_statements.NAMED_COLLECTIONS)}
             for one in (self, other)
         )
-        taker = other.peer
+        target = other.peer
         return [
             Finding(
                 what=f"named collection {name}",
-                way_out=f"byoc sql {taker.service} --replica {taker.rid}"
+                way_out=f"byoc sql {target.service} --replica {target.rid}"
                 f' "CREATE NAMED COLLECTION {name} AS ..."',
             )
             for name in sorted(here - there)

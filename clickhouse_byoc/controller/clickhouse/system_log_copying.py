@@ -26,44 +26,44 @@ class PendingRows:
 class LogCopier:
     sql: Sql
 
-    def pending_rows(self, login: Login, leaver: Peer, taker: Peer) -> PendingRows:
+    def pending_rows(self, login: Login, source: Peer, target: Peer) -> PendingRows:
         """Compares row counts for each hour and host, to find those for which the target has fewer
         rows."""
-        about = self.sql.rows(login, leaver.address, log_statements.SELF)[0]
+        about = self.sql.rows(login, source.address, log_statements.SELF)[0]
         born = int(about["born"])
-        theirs = self.columns(login, leaver)
-        ours = self.columns(login, taker)
-        leaving = self.row_counts(login, leaver, theirs, born)
-        held = self.row_counts(login, taker, ours, born)
+        theirs = self.columns(login, source)
+        ours = self.columns(login, target)
+        leaving = self.row_counts(login, source, theirs, born)
+        held = self.row_counts(login, target, ours, born)
         spans = log_statements.missing_spans(leaving, held, born, MAX_ROWS_PER_BATCH)
         return PendingRows(host=about["host"], columns=theirs, spans=spans)
 
-    def copy(self, login: Login, leaver: Peer, taker: Peer) -> None:
+    def copy(self, login: Login, source: Peer, target: Peer) -> None:
         """Copies one batch; the next check finds what remains."""
-        load = self.pending_rows(login, leaver, taker)
+        load = self.pending_rows(login, source, target)
         wanted = {span.table for span in load.spans}
-        ours = self.ensure_tables(login, leaver, taker, wanted)
+        ours = self.ensure_tables(login, source, target, wanted)
         for span in load.spans[:MAX_STATEMENTS_PER_BATCH]:
             both = [name for name in load.columns[span.table] if name in ours[span.table]]
             statement = log_statements.copy(span, both, load.host)
             # A statement that timed out on our side may still run. Its ID prevents a second one.
-            named = {"query_id": f"carry-{leaver.rid}-{span.table}-{span.begin}"}
+            named = {"query_id": f"carry-{source.rid}-{span.table}-{span.begin}"}
             settings = log_statements.REMOTE_SETTINGS | named
-            self.sql.run(login, taker.address, statement, settings)
+            self.sql.run(login, target.address, statement, settings)
 
-    def ensure_tables(self, login: Login, leaver: Peer, taker: Peer, wanted: set[str]) -> Columns:
-        """Creates the missing log tables on `taker`. A server creates a log table with its first
+    def ensure_tables(self, login: Login, source: Peer, target: Peer, wanted: set[str]) -> Columns:
+        """Creates the missing log tables on `target`. A server creates a log table with its first
         row, or on SYSTEM FLUSH LOGS."""
-        ours = self.columns(login, taker)
+        ours = self.columns(login, target)
         if wanted <= set(ours):
             return ours
-        self.sql.run(login, taker.address, log_statements.FLUSH)
-        for table in sorted(wanted - set(self.columns(login, taker))):
-            found = self.sql.rows(login, leaver.address, log_statements.definition(table))
+        self.sql.run(login, target.address, log_statements.FLUSH)
+        for table in sorted(wanted - set(self.columns(login, target))):
+            found = self.sql.rows(login, source.address, log_statements.definition(table))
             if not found:
-                raise SqlError(f"replica {leaver.rid} no longer has system.{table}")
-            self.sql.run(login, taker.address, found[0]["statement"])
-        return self.columns(login, taker)
+                raise SqlError(f"replica {source.rid} no longer has system.{table}")
+            self.sql.run(login, target.address, found[0]["statement"])
+        return self.columns(login, target)
 
     def columns(self, login: Login, peer: Peer) -> Columns:
         rows = self.sql.rows(login, peer.address, log_statements.COLUMNS)

@@ -179,13 +179,13 @@ class ReplicaReports:
         self, seen: ReplicaSeen, peer: Peer, survivors: Sequence[Peer]
     ) -> ReplicaSeen:
         """Adds the objects that users defined only on this replica."""
-        taker = copy_target(seen.rid, survivors)
-        if taker is None or self.login is None:
+        target = copy_target(seen.rid, survivors)
+        if target is None or self.login is None:
             return replace(
                 seen, survivors_hold_all=False, detail="no other replica can take over from it"
             )
         try:
-            left = self.databases.databases_to_copy(self.login, peer, taker)
+            left = self.databases.databases_to_copy(self.login, peer, target)
         except ClusterError as error:
             return replace(seen, survivors_hold_all=False, detail=str(error))
         seen = replace(seen, databases_left=tuple(left))
@@ -195,13 +195,13 @@ class ReplicaReports:
         """Adds the amount of its system logs that no other replica has yet."""
         if self.warehouse is None or not self.warehouse.carry_logs or self.login is None:
             return seen
-        taker = copy_target(seen.rid, survivors)
-        if taker is None:
+        target = copy_target(seen.rid, survivors)
+        if target is None:
             return replace(
                 seen, survivors_hold_all=False, detail="no other replica can take its system logs"
             )
         try:
-            left = self.databases.log_batches_to_copy(self.login, peer, taker)
+            left = self.databases.log_batches_to_copy(self.login, peer, target)
         except ClusterError as error:
             return replace(seen, survivors_hold_all=False, detail=str(error))
         return replace(seen, logs_left=left)

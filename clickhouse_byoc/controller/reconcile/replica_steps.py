@@ -283,10 +283,10 @@ def copy_logs(context: StepContext, rid: str) -> None:
 
 
 def require_copy_target(context: StepContext, rid: str) -> Peer:
-    taker = copy_target(rid, context.survivors)
-    if taker is None:
+    target = copy_target(rid, context.survivors)
+    if target is None:
         raise ClusterError(f"no other replica with write access can take over from {rid}")
-    return taker
+    return target
 
 
 def leave(context: StepContext, rid: str) -> None:

@@ -50,7 +50,7 @@ ORGANIZATION_PATH = "/organizations/{organization_id}"
 INFRASTRUCTURE_PATH = ORGANIZATION_PATH + "/byocInfrastructure/{infrastructure_id}"
 SERVICE_PATH = ORGANIZATION_PATH + "/services/{service_id}"
 TEXT = "text/plain; version=0.0.4; charset=utf-8"
-MOST_POINTS, USUAL_POINTS = 1500, 240
+MAX_POINTS, DEFAULT_POINTS = 1500, 240
 MAX_RANGE = timedelta(days=31)
 HOUR = timedelta(hours=1)
 
@@ -201,11 +201,11 @@ def chart_range(
     if not 0 < length_s <= MAX_RANGE.total_seconds():
         raise ApiError(Problem.BAD_REQUEST, "from, to: must be up to 31 days apart, in order")
     shortest = int(SCRAPE_INTERVAL.total_seconds())
-    step_s = step or max(math.ceil(length_s / USUAL_POINTS / shortest), 1) * shortest
-    if length_s / step_s > MOST_POINTS:
+    step_s = step or max(math.ceil(length_s / DEFAULT_POINTS / shortest), 1) * shortest
+    if length_s / step_s > MAX_POINTS:
         raise ApiError(
             Problem.BAD_REQUEST,
-            f"step: must be at least {math.ceil(length_s / MOST_POINTS)} for this range",
+            f"step: must be at least {math.ceil(length_s / MAX_POINTS)} for this range",
         )
     first, last = (int(each.timestamp()) // step_s * step_s for each in (start, end))
     return first, last, step_s

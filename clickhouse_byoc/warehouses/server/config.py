@@ -50,7 +50,7 @@ idle connections."""
 MERGED_PARTS_KEPT = timedelta(minutes=8)
 """The server's default. It is set explicitly because backups rely on it: the statistics of the
 included parts are read when the backup has ended."""
-SMALLEST_MERGE_POOL, MERGES_PER_THREAD = 16, 2
+MIN_MERGE_POOL, MERGES_PER_THREAD = 16, 2
 """The server's defaults. It does not start if its thresholds for tables, of up to 25 free slots,
 exceed threads x merges per thread."""
 
@@ -222,7 +222,7 @@ def resources(size: Size) -> Mapping[str, Node]:
         "text_index_postings_cache_size": memory // 25,
         "max_concurrent_queries": server_query_limit(size),
         "max_connections": 1024 + 256 * size.cpus,
-        "background_pool_size": max(SMALLEST_MERGE_POOL, 2 * size.cpus),
+        "background_pool_size": max(MIN_MERGE_POOL, 2 * size.cpus),
         "background_merges_mutations_concurrency_ratio": MERGES_PER_THREAD,
         "background_fetches_pool_size": max(8, 2 * size.cpus),
         "background_move_pool_size": 2,

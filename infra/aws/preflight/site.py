@@ -9,7 +9,7 @@ from clickhouse_byoc.infra.aws.clients import ClientOf, clients
 from clickhouse_byoc.infra.aws.preflight.identity import enter
 from clickhouse_byoc.infra.config import parse
 from clickhouse_byoc.infra.config.aws.regions import zone_names
-from clickhouse_byoc.infra.config.aws.zones import FEWEST_ZONES
+from clickhouse_byoc.infra.config.aws.zones import MIN_ZONES
 from clickhouse_byoc.infra.config.stack import AwsStackConfig
 from clickhouse_byoc.infra.environment import Environment
 from clickhouse_byoc.infra.site import NewVpc, OwnVpc, Site
@@ -98,7 +98,7 @@ def network(chosen: NewVpc | OwnVpc, usable: Sequence[str], zones: Mapping[str, 
     """`zones` has the zone of each subnet that exists."""
     if isinstance(chosen, NewVpc):
         cidr = {"cidr": chosen.cidr} if chosen.cidr else {}
-        return {**cidr, "zones": list(chosen.zones or usable[:FEWEST_ZONES])}
+        return {**cidr, "zones": list(chosen.zones or usable[:MIN_ZONES])}
     private = by_zone(chosen.private_subnets, usable, zones)
     return {
         "zones": sorted(private),

@@ -17,7 +17,7 @@ from clickhouse_byoc.infra.config.section import Finding
 if TYPE_CHECKING:
     from clickhouse_byoc.infra.config.stack import AwsStackConfig
 
-FEWEST_ZONES, MOST_ZONES = 3, 6
+MIN_ZONES, MAX_ZONES = 3, 6
 
 
 def check_zones(config: "AwsStackConfig") -> Iterator[Finding]:
@@ -26,7 +26,7 @@ def check_zones(config: "AwsStackConfig") -> Iterator[Finding]:
         return
     path, also = ("network", "zones"), (("region",),)
     offered = zone_names(region)
-    if zones_per_account(region) < FEWEST_ZONES:
+    if zones_per_account(region) < MIN_ZONES:
         yield Finding(
             ("region",),
             f"has {zones_per_account(region)} zones per account, but a deployment needs three",
@@ -61,7 +61,7 @@ def count_findings(
 ) -> Iterator[Finding]:
     path, also = ("network", "zones"), (("region",),)
     distinct = len(set(zones))
-    if distinct < FEWEST_ZONES:
+    if distinct < MIN_ZONES:
         kept = [*dict.fromkeys(zone for zone in zones if is_of_region(zone, region))]
         missing = [zone for zone in offered if zone not in zones]
         example = [*kept, *missing][:3] if not any(map(is_zone_id, kept)) else offered[:3]
@@ -71,9 +71,9 @@ def count_findings(
             f"Use three zones or more, such as {', '.join(example)}",
             also,
         )
-    if distinct > MOST_ZONES:
+    if distinct > MAX_ZONES:
         yield Finding(path, "has more than six zones", "Use three to six zones", also)
-    elif distinct > (most := ZONES_WITH_EKS.get(region, MOST_ZONES)):
+    elif distinct > (most := ZONES_WITH_EKS.get(region, MAX_ZONES)):
         yield Finding(
             path,
             f"includes a zone that EKS does not support; {region} has {most} others",

@@ -134,14 +134,14 @@ class Slot:
         self.save()
         return self.log
 
-    def runs(self, process: ContainerProcess, started_at_s: float) -> None:
+    def mark_running(self, process: ContainerProcess, started_at_s: float) -> None:
         self.process = process
         self.started_at_s = started_at_s
         self.stage = Stage.RUNNING
         self.waiting = None
         self.save()
 
-    def has_ended(self, end: Terminated) -> None:
+    def mark_exited(self, end: Terminated) -> None:
         if self.probes:
             self.probes.stop()
         if self.log:

@@ -66,7 +66,7 @@ class Starter:
             working_dir=jail.working_dir,
             env=jail.env,
         )
-        slot.runs(process, started_at_s)
+        slot.mark_running(process, started_at_s)
         self._shared.record_event(pod, Kind.NORMAL, "Started", "Container started", container)
         return True
 
@@ -126,7 +126,7 @@ class Starter:
 
     def _start_failed(self, slot: Slot, pod: Pod, why: str, started_at_s: float) -> None:
         self._shared.record_event(pod, Kind.WARNING, "Failed", f"Error: {why}", slot.container)
-        slot.has_ended(
+        slot.mark_exited(
             Terminated(
                 exit_code=START_ERROR_EXIT_CODE,
                 reason="StartError",

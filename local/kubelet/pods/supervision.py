@@ -119,7 +119,7 @@ class Supervisor:
             reason, code = "OOMKilled", KILLED_EXIT_CODE
         if slot.hook:
             slot.hook.cancel()
-        slot.has_ended(
+        slot.mark_exited(
             Terminated(
                 exit_code=code,
                 reason=reason,

@@ -194,22 +194,22 @@ class MemoryDatabases:
                     self.hold(one.rid, mine | {f"{name}-of-{peer.rid}": name})
         return refused
 
-    def databases_to_copy(self, login: Login, leaver: Peer, taker: Peer) -> list[str]:
+    def databases_to_copy(self, login: Login, source: Peer, target: Peer) -> list[str]:
         self.answer()
-        return self.local.get(leaver.rid, [])
+        return self.local.get(source.rid, [])
 
-    def copy_databases(self, login: Login, leaver: Peer, taker: Peer) -> None:
+    def copy_databases(self, login: Login, source: Peer, target: Peer) -> None:
         self.answer()
-        self.local[taker.rid] = self.local.pop(leaver.rid)
+        self.local[target.rid] = self.local.pop(source.rid)
 
-    def log_batches_to_copy(self, login: Login, leaver: Peer, taker: Peer) -> int:
+    def log_batches_to_copy(self, login: Login, source: Peer, target: Peer) -> int:
         self.answer()
-        return self.logs.get(leaver.rid, 0)
+        return self.logs.get(source.rid, 0)
 
-    def copy_logs(self, login: Login, leaver: Peer, taker: Peer) -> None:
+    def copy_logs(self, login: Login, source: Peer, target: Peer) -> None:
         self.answer()
-        self.logs[leaver.rid] -= 1
-        self.carried.append((leaver.rid, taker.rid))
+        self.logs[source.rid] -= 1
+        self.carried.append((source.rid, target.rid))
 
     def leave(
         self, login: Login, peer: Peer, survivors: Sequence[Peer], check: Check | None

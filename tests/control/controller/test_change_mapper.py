@@ -39,7 +39,7 @@ def test_an_edit_concerns_the_service_alone() -> None:
     assert watching().items_for_service("MODIFIED", service("main", generation=2)) == {MAIN}
 
 
-def test_our_own_report_is_no_news_unless_others_depend_on_it() -> None:
+def test_own_status_write_does_not_requeue_unless_others_depend_on_it() -> None:
     seen = watching()
     assert seen.items_for_service("MODIFIED", service("main", op={"state": "Make"})) == set()
     running = service("main", phase="Running")

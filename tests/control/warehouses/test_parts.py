@@ -20,6 +20,6 @@ def test_uncovered(leaving: list[str], held: list[str], missing: list[str]) -> N
     assert uncovered_parts(leaving, held) == missing
 
 
-def test_a_name_that_is_none_is_refused() -> None:
+def test_invalid_part_name_is_rejected() -> None:
     with pytest.raises(ValueError, match="'detached' is not a valid part name"):
         part_from("detached")

@@ -31,62 +31,62 @@ Definitions = Mapping[str, Definition]
 class DatabaseCopier:
     sql: Sql
 
-    def objects_to_copy(self, login: Login, leaver: Peer, taker: Peer) -> Sequence[str]:
+    def objects_to_copy(self, login: Login, source: Peer, target: Peer) -> Sequence[str]:
         """Raises SqlError for objects that cannot be copied."""
-        found = self.missing_definitions(login, leaver, taker)
+        found = self.missing_definitions(login, source, target)
         closed = sorted(name for name, one in found.items() if HIDDEN in one.statement)
         if closed:
             raise SqlError(
                 f"{', '.join(closed)}: exists only on this replica and contains a secret that"
                 " ClickHouse does not reveal; create it again with"
-                f" byoc sql {taker.service} --replica {taker.rid}"
+                f" byoc sql {target.service} --replica {target.rid}"
             )
         return sorted(found)
 
-    def copy(self, login: Login, leaver: Peer, taker: Peer) -> None:
-        """Creates on `taker` the objects that only `leaver` has. Objects may depend on each other,
+    def copy(self, login: Login, source: Peer, target: Peer) -> None:
+        """Creates on `target` the objects that only `source` has. Objects may depend on each other,
         so failures are retried. Raises the first error if a whole round makes no progress."""
-        left = list(self.missing_definitions(login, leaver, taker).values())
+        left = list(self.missing_definitions(login, source, target).values())
         while left:
             failed: dict[Definition, SqlError] = {}
             for one in left:
                 try:
-                    self.sql.run(login, taker.address, one.statement, settings_for(one.engine))
+                    self.sql.run(login, target.address, one.statement, settings_for(one.engine))
                 except SqlError as error:
                     failed[one] = error
             if len(failed) == len(left):
                 raise next(iter(failed.values()))
             left = list(failed)
 
-    def missing_definitions(self, login: Login, leaver: Peer, taker: Peer) -> Definitions:
+    def missing_definitions(self, login: Login, source: Peer, target: Peer) -> Definitions:
         return {
-            **self.databases(login, leaver, taker),
-            **self.objects(login, leaver, taker),
-            **self.workloads(login, leaver, taker),
+            **self.databases(login, source, target),
+            **self.objects(login, source, target),
+            **self.workloads(login, source, target),
         }
 
-    def databases(self, login: Login, leaver: Peer, taker: Peer) -> Definitions:
-        there = {row["name"] for row in self.rows(login, taker, statements.DATABASE_ENGINES)}
+    def databases(self, login: Login, source: Peer, target: Peer) -> Definitions:
+        there = {row["name"] for row in self.rows(login, target, statements.DATABASE_ENGINES)}
         return {
             row["name"]: Definition(
                 statement=create_shared_statement(row)
                 if row["engine"] in TABLE_DATABASE_ENGINES
                 else create_external_statement(row)
             )
-            for row in self.rows(login, leaver, statements.DATABASE_ENGINES)
+            for row in self.rows(login, source, statements.DATABASE_ENGINES)
             if row["engine"] != "Replicated"
             and row["name"] not in there
             and not statements.is_for_broken_tables(row["name"], row["engine"])
         }
 
-    def objects(self, login: Login, leaver: Peer, taker: Peer) -> Definitions:
+    def objects(self, login: Login, source: Peer, target: Peer) -> Definitions:
         """Raises SqlError if the other replica has a different object with the same name."""
-        here = self.definitions_from(self.rows(login, leaver, statements.LOCAL_OBJECTS))
-        there = self.definitions_from(self.rows(login, taker, statements.OBJECTS)) if here else {}
+        here = self.definitions_from(self.rows(login, source, statements.LOCAL_OBJECTS))
+        there = self.definitions_from(self.rows(login, target, statements.OBJECTS)) if here else {}
         if other := sorted(name for name in here if there.get(name, here[name]) != here[name]):
             raise SqlError(
-                f"{', '.join(other)}: replica {taker.rid} has another definition; rename or drop"
-                f" this one with byoc sql {leaver.service} --replica {leaver.rid}"
+                f"{', '.join(other)}: replica {target.rid} has another definition; rename or drop"
+                f" this one with byoc sql {source.service} --replica {source.rid}"
             )
         return {name: one for name, one in here.items() if name not in there}
 
@@ -100,13 +100,13 @@ class DatabaseCopier:
             for row in rows
         }
 
-    def workloads(self, login: Login, leaver: Peer, taker: Peer) -> Definitions:
-        """Returns the workloads that only `leaver` has. Servers of earlier releases keep them on
+    def workloads(self, login: Login, source: Peer, target: Peer) -> Definitions:
+        """Returns the workloads that only `source` has. Servers of earlier releases keep them on
         their volume."""
-        if not self.rows(login, leaver, statements.HAS_WORKLOADS):
+        if not self.rows(login, source, statements.HAS_WORKLOADS):
             return {}
-        here = self.rows(login, leaver, statements.WORKLOADS)
-        there = {row["name"] for row in self.rows(login, taker, statements.WORKLOADS)}
+        here = self.rows(login, source, statements.WORKLOADS)
+        there = {row["name"] for row in self.rows(login, target, statements.WORKLOADS)}
         return {
             row["name"]: Definition(statement=row["definition"])
             for row in here

@@ -259,17 +259,17 @@ class SqlDatabases:
                 refused[name] = Refusal(why=str(error))
         return refused
 
-    def databases_to_copy(self, login: Login, leaver: Peer, taker: Peer) -> Sequence[str]:
-        return self.databases.objects_to_copy(login, leaver, taker)
+    def databases_to_copy(self, login: Login, source: Peer, target: Peer) -> Sequence[str]:
+        return self.databases.objects_to_copy(login, source, target)
 
-    def copy_databases(self, login: Login, leaver: Peer, taker: Peer) -> None:
-        self.databases.copy(login, leaver, taker)
+    def copy_databases(self, login: Login, source: Peer, target: Peer) -> None:
+        self.databases.copy(login, source, target)
 
-    def log_batches_to_copy(self, login: Login, leaver: Peer, taker: Peer) -> int:
-        return len(self.carrier.pending_rows(login, leaver, taker).spans)
+    def log_batches_to_copy(self, login: Login, source: Peer, target: Peer) -> int:
+        return len(self.carrier.pending_rows(login, source, target).spans)
 
-    def copy_logs(self, login: Login, leaver: Peer, taker: Peer) -> None:
-        self.carrier.copy(login, leaver, taker)
+    def copy_logs(self, login: Login, source: Peer, target: Peer) -> None:
+        self.carrier.copy(login, source, target)
 
     def describe_data_at_risk(
         self, login: Login, peer: Peer, survivors: Sequence[Peer], check: Check

@@ -175,18 +175,18 @@ class ThrottledDatabases:
         with self.invalidate_after(peer, *others):
             return self.inner.share(login, peer, others, names, catalog)
 
-    def databases_to_copy(self, login: Login, leaver: Peer, taker: Peer) -> Sequence[str]:
-        return self.inner.databases_to_copy(login, leaver, taker)
+    def databases_to_copy(self, login: Login, source: Peer, target: Peer) -> Sequence[str]:
+        return self.inner.databases_to_copy(login, source, target)
 
-    def copy_databases(self, login: Login, leaver: Peer, taker: Peer) -> None:
-        self.inner.copy_databases(login, leaver, taker)
-        self.forget(taker)
+    def copy_databases(self, login: Login, source: Peer, target: Peer) -> None:
+        self.inner.copy_databases(login, source, target)
+        self.forget(target)
 
-    def log_batches_to_copy(self, login: Login, leaver: Peer, taker: Peer) -> int:
-        return self.inner.log_batches_to_copy(login, leaver, taker)
+    def log_batches_to_copy(self, login: Login, source: Peer, target: Peer) -> int:
+        return self.inner.log_batches_to_copy(login, source, target)
 
-    def copy_logs(self, login: Login, leaver: Peer, taker: Peer) -> None:
-        self.inner.copy_logs(login, leaver, taker)
+    def copy_logs(self, login: Login, source: Peer, target: Peer) -> None:
+        self.inner.copy_logs(login, source, target)
 
     def describe_data_at_risk(
         self, login: Login, peer: Peer, survivors: Sequence[Peer], check: Check
