@@ -113,7 +113,7 @@ def add_stack(
 
 
 def remove_stack(database: Database, *, organization: str, project: Path, stack: str) -> None:
-    """Nothing in its account changes."""
+    """Unregisters the stack. Nothing in its account changes."""
     with database.write() as session:
         found = session.scalar(
             select(Infrastructure).where(

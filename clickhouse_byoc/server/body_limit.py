@@ -9,7 +9,7 @@ from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
 MAX_BODY_BYTES = 16 * 1024 * 1024
 QUERY_PATH = re.compile("/service/[^/]+/run")
-"""Its body is read after authentication. Rows are passed on, and a statement has its own limit."""
+"""Its body is read after authentication. Rows are streamed, and a statement has its own limit."""
 
 
 class BodyLimit:

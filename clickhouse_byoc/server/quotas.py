@@ -124,7 +124,7 @@ def count_keys(session: Session, organization_id: UUID) -> int:
 
 
 def replicas_by_warehouse(services: Iterable[KnownService]) -> Counter[tuple[UUID, str]]:
-    """By infrastructure and name."""
+    """Counts replicas by infrastructure and warehouse name."""
     used: Counter[tuple[UUID, str]] = Counter()
     for each in services:
         used[each.infrastructure.id, each.warehouse_name] += largest_replicas(each.spec)

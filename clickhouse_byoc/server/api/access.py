@@ -48,7 +48,7 @@ class OrganizationAccess(Access):
         return activity(self.caller, self.organization_id, type_, **fields)
 
     def record(self, type_: str, **fields: Any) -> None:
-        """For a change outside the database."""
+        """Records a change that was made outside the database."""
         with self.plane.database.write() as session:
             session.add(self.activity(type_, **fields))
 
@@ -59,7 +59,7 @@ class ServiceAccess(OrganizationAccess):
     service_id: UUID
 
     def activity(self, type_: str, **fields: Any) -> Activity:
-        """With the name of the service, which cannot be looked up after its deletion."""
+        """Adds the name of the service, which cannot be looked up after its deletion."""
         return super().activity(type_, serviceName=self.service.spec.shown_name, **fields)
 
 
@@ -84,8 +84,10 @@ def limited_access(request: Request) -> Access:
 
 
 def unlimited_access(request: Request) -> Access:
-    """For queries and scrapes, which do not count against the rate limit. Declare it as the first
-    parameter."""
+    """Authenticates queries and scrapes, which do not count against the rate limit.
+
+    Declare it as the first parameter.
+    """
     plane = plane_of(request)
     caller = authenticate(request, plane.database, plane.settings)
     request.state.caller = caller

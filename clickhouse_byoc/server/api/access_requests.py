@@ -162,7 +162,7 @@ def change_policy(access: Manager, infrastructure_id: UUID, body: NewPolicy) -> 
 
 
 def operations(access: OrganizationAccess, infrastructure: Infrastructure) -> AccessRequests:
-    """As the caller: the cluster logs their name, and lets nobody decide on their own request."""
+    """Acts as the caller: the cluster logs their name, and nobody decides their own request."""
     caller = access.caller
     name = caller.email if caller.kind is ActorKind.USER else f"key:{caller.id}"
     groups = [ACCESS_REQUESTERS]

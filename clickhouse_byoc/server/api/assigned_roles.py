@@ -34,7 +34,7 @@ def person_role(roles: Iterable[AssignedRole]) -> str | None:
 def wanted_roles(
     organization_id: UUID, role_ids: Sequence[UUID] | None, legacy: Iterable[str] | None
 ) -> Sequence[UUID] | None:
-    """From the current or the deprecated field. None if the request has neither."""
+    """Reads the current or the deprecated field. Returns None if the request has neither."""
     if role_ids is not None or legacy is None:
         return role_ids
     names = set(legacy)

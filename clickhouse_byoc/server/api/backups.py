@@ -166,7 +166,7 @@ def configure(
 
 
 def found_backups(access: ServiceAccess) -> list[Document]:
-    """Newest first."""
+    """Returns the backups, newest first."""
     service = access.service
     if not service.spec.is_primary:
         return []
@@ -221,7 +221,7 @@ def document(access: ServiceAccess, found: Document) -> dict[str, Any]:
 
 
 def contents(access: ServiceAccess, found: Document) -> dict[str, Any]:
-    """What is too much for a list. `dependents` are the backups that need its files."""
+    """Returns details too large for a list. `dependents` are the backups that need its files."""
     view = backup_view(found)
     others = parse_readable(backup_from, access.service.state.all(BACKUP))
     own = [each for each in others if each.warehouse == view.warehouse]
@@ -238,7 +238,7 @@ def contents(access: ServiceAccess, found: Document) -> dict[str, Any]:
 
 
 def own_bucket(view: BackupView, found: Document) -> dict[str, Any] | None:
-    """Only for a bucket of the customer that is accessed with a role."""
+    """Returns None unless the bucket is the customer's own and is accessed with a role."""
     place = (found.get("status") or {}).get("place") or {}
     if not place.get("roleArn"):
         return None

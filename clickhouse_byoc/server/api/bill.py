@@ -1,4 +1,4 @@
-"""Not in the cloud's API: the whole monthly bill of an infrastructure."""
+"""The whole monthly bill of an infrastructure. The cloud's API has no such route."""
 
 from __future__ import annotations
 

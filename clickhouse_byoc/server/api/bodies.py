@@ -50,7 +50,7 @@ class Body(BaseModel):
 
 
 def texts_in(value: Any) -> Iterator[str]:
-    """Without those of inner bodies, which check their own, and without secrets."""
+    """Skips secrets, and nested bodies, which check their own texts."""
     if isinstance(value, str):
         yield value
     elif isinstance(value, dict):

@@ -18,7 +18,7 @@ PAGE: Mapping[str, Any] = {
     "limit": {"type": "integer", "description": "The size of a page."},
     "nextCursor": {"type": ["string", "null"], "description": "Null on the last page."},
 }
-"""Beside a result that comes in pages."""
+"""The envelope's extra fields for a paginated result."""
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -1,4 +1,4 @@
-"""For probes: whether the process responds, and whether it can serve requests."""
+"""Routes for probes: whether the process responds, and whether it can serve requests."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Not in the cloud's API: drafts of infrastructures, which the console's wizard fills in."""
+"""Drafts of infrastructures, which the console's wizard fills in. The cloud's API has none."""
 
 from __future__ import annotations
 

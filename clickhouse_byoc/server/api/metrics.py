@@ -55,7 +55,7 @@ MAX_RANGE = timedelta(days=31)
 HOUR = timedelta(hours=1)
 
 BOARDS = {board.name: board for board in (DEPLOYMENT, NODES, WAREHOUSE, KEEPERS)}
-"""Of a whole infrastructure."""
+"""The boards about a whole infrastructure."""
 
 Moment = Annotated[datetime | None, Query()]
 Step = Annotated[int | None, Query(ge=int(SCRAPE_INTERVAL.total_seconds()))]
@@ -169,7 +169,7 @@ def ask_shared(
     subject: Hashable,
     question: Callable[[Prometheus], Answer],
 ) -> Answer:
-    """All who ask about the same subject between two scrapes get the same answer."""
+    """All callers that ask about the same subject between two scrapes share one answer."""
     plane = access.plane
     return plane.readings.read(
         (infrastructure.id, subject),
@@ -245,7 +245,7 @@ def panel_document(
 
 
 def may_view_all(access: OrganizationAccess) -> bool:
-    """Also those that this release cannot read."""
+    """Also checks the services that this release cannot parse."""
     clusters = access.plane.clusters
     return all(
         access.may(Permission.VIEW_SERVICE, uid_of(each))

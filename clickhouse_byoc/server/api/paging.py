@@ -34,7 +34,7 @@ class Page:
     after: tuple[datetime, UUID] | None
 
     def oldest_first(self, asked: Select[T], table: type[T]) -> Select[T]:
-        """One row more than fits: it shows whether there is a next page."""
+        """Selects one row more than fits, which shows whether there is a next page."""
         if self.after is not None:
             asked = asked.where(tuple_(table.created_at, table.id) > self.place(table))
         return asked.order_by(table.created_at, table.id).limit(self.limit + 1)
@@ -45,7 +45,7 @@ class Page:
         return asked.order_by(table.created_at.desc(), table.id.desc()).limit(self.limit + 1)
 
     def place(self, table: type[T]) -> Any:
-        """The last row of the page before, with the types of the columns."""
+        """Returns the position of the previous page's last row, with the types of the columns."""
         assert self.after is not None
         created_at, row_id = self.after
         return tuple_(literal(created_at, table.created_at.type), literal(row_id, table.id.type))

@@ -34,7 +34,7 @@ from clickhouse_byoc.sql.steps import REFUSALS, Reply, first_form, run_steps, st
 MAX_QUERIES = 200
 """Concurrent queries in each server process. Additional ones wait."""
 CLOSE_TIMEOUT_S = 5
-"""After that, the connection is closed in the background when its read returns."""
+"""After this time, the connection is closed in the background when its read returns."""
 FORWARDED_HEADERS = (
     "content-type",
     "content-encoding",
@@ -96,8 +96,9 @@ class QueryResponse(Response):
                     await self.use_connection(self.close)
 
     async def use_connection(self, function: Callable[[], Result]) -> Result:
-        """One thread at a time. If a TLS socket is closed while a cancelled thread still reads,
-        OpenSSL writes into the file that gets its descriptor next, such as the database."""
+        """Admits one thread at a time. If a TLS socket is closed while a cancelled thread reads,
+        OpenSSL writes into the file that gets its descriptor next, such as the database.
+        """
 
         def call() -> Result:
             with self._in_use:
@@ -245,7 +246,7 @@ async def in_thread(function: Callable[[], Result]) -> Result:
 
 
 def limiter_of(request: Request) -> CapacityLimiter:
-    """Belongs to the event loop."""
+    """Creates the limiter on first use, because it belongs to the event loop."""
     state = request.app.state
     if not hasattr(state, "query_limiter"):
         state.query_limiter = CapacityLimiter(MAX_QUERIES)

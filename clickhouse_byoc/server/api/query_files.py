@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass
 
 FORMULA = re.compile(rb'(?<!")"(?=[ \n]*+[-=+@\t\r])')
-"""Where it opens a value, a spreadsheet may evaluate that value."""
+"""Matches the start of a value that a spreadsheet may evaluate as a formula."""
 UNDECIDED = re.compile(rb'"[" \n]*+\Z')
 COMMON_SETTINGS = {
     "readonly": "2",

@@ -37,7 +37,7 @@ def known_permission(text: str) -> str:
 
 
 def valid_resource(text: str) -> str:
-    """organization/ID, instance/ID or instance/*"""
+    """Accepts organization/ID, instance/ID and instance/*."""
     prefix, _, name = text.partition("/")
     if text == ANY_SERVICE:
         return text
@@ -126,7 +126,7 @@ def delete_role(access: Managing, role_id: UUID) -> Response:
 
 
 def check_policies(organization_id: UUID, policies: list[Policy]) -> list[dict[str, Any]]:
-    """In their stored form. Raises ApiError if one refers to another organization."""
+    """Returns the stored form. Raises ApiError if a policy refers to another organization."""
     own = organization_resource(organization_id)
     for policy in policies:
         for each in policy.resources:

@@ -45,8 +45,10 @@ class PasswordChange(Body):
 
 
 def visitor(request: Request) -> Visitor:
-    """For requests that begin a session. They need no form token, but must come from a page of
-    the console."""
+    """Identifies a request that begins a session.
+
+    It needs no form token, but must come from a page of the console.
+    """
     settings = plane_of(request).settings
     if request.method == "POST":
         refuse_other_origins(request, settings.public_url)

@@ -1,4 +1,4 @@
-"""Not in the cloud's API: what a service's warehouse stores, its seeding and its garbage."""
+"""The storage, seeding and garbage of a service's warehouse, which the cloud's API lacks."""
 
 from __future__ import annotations
 

@@ -27,7 +27,7 @@ from clickhouse_byoc.server.identity.permissions import Permission
 RESTORE = SERVICE + "/tableRestore"
 STATES = {Step.DONE: "done", Step.FAILED: "failed"}
 Restorer = Annotated[ServiceAccess, on_service(Permission.MANAGE_BACKUPS, Permission.SQL_ADMIN)]
-"""It creates tables, and no row policy covers a new name."""
+"""A restore needs SQL_ADMIN because it creates tables, and no row policy covers a new name."""
 
 router = APIRouter()
 

@@ -10,7 +10,7 @@ TAG = "tag:"
 
 
 def wanted_tags(filters: Iterable[str]) -> dict[str, str | None]:
-    """None stands for any value."""
+    """Returns values by tag key. None matches any value."""
     found: dict[str, str | None] = {}
     for each in filters:
         key, equals, value = each.removeprefix(TAG).partition("=")

@@ -1,5 +1,7 @@
-"""Not in the cloud's API: whether a service or an infrastructure is healthy. No request reaches a
-service, so none wakes it."""
+"""Reports whether a service or an infrastructure is healthy. The cloud's API has no such routes.
+
+No request reaches a service, so none wakes it.
+"""
 
 from __future__ import annotations
 
@@ -149,7 +151,7 @@ def observe(
 def read_figures(
     boards: Sequence[Board], wanted: Figures, scope: Mapping[str, str], prometheus: Prometheus
 ) -> dict[str, float]:
-    """Those that are not known are left out."""
+    """Omits figures that are not known."""
     names = {panel for panel, _ in wanted.values()}
     panels = (each for board in boards for each in board.panels if each.name in names)
     readings = {each.name: read(prometheus, each, scope).figures for each in panels}

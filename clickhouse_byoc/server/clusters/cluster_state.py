@@ -36,7 +36,7 @@ class Documents(dict[str, Sequence[Document]]):
 
     @cached_property
     def services(self) -> Sequence[tuple[Service, Document]]:
-        """The readable ones, each with its document."""
+        """Returns the services that can be parsed, each with its document."""
         return parse_readable(lambda each: (service_from(each), each), self.get(SERVICE.name, ()))
 
 
@@ -45,7 +45,7 @@ class ClusterState:
     infrastructure_id: UUID
     documents: Documents = field(default_factory=Documents)
     seen_at: datetime | None
-    """None: never seen."""
+    """None if the cluster was never seen."""
     problem: str = ""
     """Why the state is not current. Empty while it is."""
 

@@ -92,7 +92,7 @@ class Clusters:
                 self._save(watched)
 
     def cluster(self, infrastructure: Infrastructure) -> Cluster:
-        """For writes. Raises UnreachableError with the reason."""
+        """Returns the cluster for writing. Raises UnreachableError with the reason."""
         if infrastructure.state not in WITH_CLUSTER:
             raise UnreachableError(
                 f"The infrastructure {infrastructure.display_name} is not ready.",
@@ -120,7 +120,7 @@ class Clusters:
             return list(session.scalars(infrastructures_query(organization_id)))
 
     def recent_infrastructures(self, organization_id: UUID) -> Sequence[Infrastructure]:
-        """For the many reads of services."""
+        """Caches the infrastructures briefly, because every read of services needs them."""
         return self._database.recent(
             ("infrastructures", organization_id),
             lambda session: list(session.scalars(infrastructures_query(organization_id))),
@@ -161,7 +161,7 @@ class Clusters:
             return watched
 
     def _last_known(self, infrastructure_id: UUID, problem: str) -> ClusterState:
-        """Parsed once for each time that it was saved."""
+        """Parses the state only once each time that it is saved."""
         saved_at = select(KnownCluster.seen_at).where(
             KnownCluster.infrastructure_id == infrastructure_id
         )

@@ -17,7 +17,7 @@ log = structlog.get_logger("server")
 
 
 def finish_drills(watched: WatchedCluster, now: datetime) -> None:
-    """Sends no request unless one has ended. Every server does this, and any of them may win."""
+    """Sends no request unless a drill has ended. Every server does this, and any may win."""
     state = watched.state()
     if state is None or not state.is_current:
         return

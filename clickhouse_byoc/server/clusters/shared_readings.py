@@ -1,5 +1,4 @@
-"""What is read from a cluster on request is kept for a moment, so that many viewers of a page cause
-the load of one."""
+"""Briefly caches reads from a cluster, so that many viewers of a page cause the load of one."""
 
 from __future__ import annotations
 
@@ -18,7 +17,7 @@ class SharedReadings:
     def __init__(self, seconds: Callable[[], float] = time.monotonic) -> None:
         self._seconds = seconds
         self._known: dict[Hashable, tuple[float, Future[Any]]] = {}
-        """With the time at which each expires."""
+        """The readings, each with the time at which it expires."""
         self._lock = threading.Lock()
 
     def read(self, key: Hashable, read: Callable[[], Value], *, max_age: timedelta) -> Value:

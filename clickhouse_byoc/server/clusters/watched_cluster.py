@@ -56,7 +56,7 @@ class WatchedCluster:
             informer.stop()
 
     def time_left(self, patience: timedelta) -> timedelta:
-        """Since the start, so that an unreachable cluster delays only the first requests."""
+        """Counts from the start, so that an unreachable cluster delays only the first requests."""
         spent = timedelta(seconds=time.monotonic() - self._started_s)
         return max(patience - spent, timedelta())
 
@@ -67,13 +67,13 @@ class WatchedCluster:
         return bool(self.informers) and all(each.synced.wait(each_s) for each in self.informers)
 
     def cluster(self) -> Cluster:
-        """For reads and writes. Its writes show in the state at once."""
+        """Returns a cluster whose writes appear in the state at once."""
         if self._cluster is None:
             raise UnreachableError("The cluster cannot be reached.", self.problem)
         return self._cluster
 
     def state(self) -> ClusterState | None:
-        """None until everything was listed once."""
+        """Returns None until everything was listed once."""
         if not self.informers or not all(each.synced.is_set() for each in self.informers):
             return None
         silent = max(quiet_for(each) for each in self.informers)
@@ -86,7 +86,7 @@ class WatchedCluster:
         )
 
     def _documents(self) -> Documents:
-        """The same until something changes."""
+        """Returns the same instance until something changes."""
         changes, known = self._changes, self._listed
         if known[0] != changes:
             found = {name: list(store.documents.values()) for name, store in self.stores.items()}
@@ -130,7 +130,7 @@ class WatchedCluster:
         self._note()
 
     def _note(self) -> None:
-        """After a change of the stores."""
+        """Signals that the stores have changed."""
         self._changes += 1
         self.changed.set()
 
@@ -170,7 +170,7 @@ class WriteThroughCluster(Cluster):
 
 
 def quiet_for(informer: Informer) -> timedelta:
-    """Zero while a watch is open: without changes, nothing arrives for a minute."""
+    """Returns zero while a watch is open: without changes, nothing arrives for a minute."""
     return timedelta() if informer.stream is not None else informer.silent_for
 
 

@@ -75,7 +75,7 @@ def activity_rows(activities: Sequence[Activity], existing: Mapping[str, str]) -
 
 
 def subject_of(activity: Activity) -> tuple[str, str]:
-    """Its id and the path of its page. Empty for activities of the organization itself."""
+    """Returns the subject's id and page, or empty strings if it is the organization itself."""
     for field, page in SUBJECT_PAGES.items():
         if subject_id := activity.get(field):
             return subject_id, page.format(subject_id)

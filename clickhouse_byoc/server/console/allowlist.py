@@ -42,6 +42,6 @@ def chosen_allowlist(form: Form) -> list[dict[str, str]]:
 
 
 def allowlist_change(entries: Entries, form: Form) -> dict[str, Any] | None:
-    """None if the form is unchanged. Entries that the person did not edit are not sent."""
+    """Returns None if the form is unchanged. Entries that the person did not edit are not sent."""
     change = difference(chosen_allowlist(allowlist_fields(entries)), chosen_allowlist(form))
     return change if any(change.values()) else None

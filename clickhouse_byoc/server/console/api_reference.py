@@ -63,7 +63,7 @@ class Operation:
 
     @property
     def short_path(self) -> str:
-        """Without the beginning that most paths share."""
+        """Abbreviates the prefix that most paths share."""
         return re.sub(r"^/v1/organizations/\{\w+\}(?=/)", "…", self.path)
 
     def mentions(self, words: Sequence[str]) -> bool:
@@ -128,7 +128,7 @@ class Operation:
         return json_schema(self.spec.get("requestBody", {}))
 
     def _resolve(self, schema: Schema) -> Schema:
-        """With what it refers to, and without the alternative null."""
+        """Resolves references and removes the alternative null."""
         rest = {name: each for name, each in schema.items() if name not in ("$ref", "anyOf")}
         if "$ref" in schema:
             kind, name = schema["$ref"].split("/")[-2:]
@@ -140,7 +140,7 @@ class Operation:
         return {**options[0], **rest} if options else rest
 
     def _fields(self, schema: Schema, above: tuple[Any, ...] = ()) -> tuple[Field, ...]:
-        """`above` ends the fields of a type that contains itself."""
+        """`above` stops the recursion for a type that contains itself."""
         found = self._resolve(schema)
         found = self._resolve(found.get("items", found))
         properties = found.get("properties", {})
@@ -186,7 +186,7 @@ class Operation:
 
 
 def operations_of(document: Schema) -> list[Operation]:
-    """By topic, and then as the server has them."""
+    """Returns the operations by topic, and then in the server's order."""
     topics = [each["name"] for each in document["tags"]]
     found = (
         Operation(method=method.upper(), path=path, spec=spec, document=document)
@@ -204,7 +204,7 @@ def search_operations(document: Schema, search: str) -> list[Operation]:
 
 
 def operation_at(document: Schema, method: str, path: str) -> Operation | None:
-    """The one that answers a request. A fixed part of a path comes before a parameter."""
+    """Returns the operation that answers a request, preferring literal segments to parameters."""
     found = (
         each
         for each in operations_of(document)

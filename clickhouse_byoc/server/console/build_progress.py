@@ -23,7 +23,7 @@ STAGE_TITLES = {
     "other": "Other resources",
 }
 MARKS = {"ready": "done", "in_progress": "current", "failed": "failed"}
-"""For parts.steps. All other stages are waiting."""
+"""Marks for `parts.steps`. All other stages are waiting."""
 BUSY_STATES = ("infra-provisioning", "infra-upgrading", "infra-terminating")
 Stage = Mapping[str, Any]
 
@@ -44,7 +44,7 @@ class BuildProgress:
     """What has failed, each with the cloud's own error."""
     is_deletion: bool
     seconds: float | None
-    """Since the start, or until the end. None while it waits for a worker."""
+    """The duration so far, or the total once it has ended. None while it waits for a worker."""
 
     @property
     def done(self) -> int:

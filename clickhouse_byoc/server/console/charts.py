@@ -9,7 +9,7 @@ from itertools import groupby
 from typing import Any
 
 RANGES = {0.25: "15 min", 1: "1 hour", 6: "6 hours", 24: "1 day", 168: "1 week", 720: "30 days"}
-"""By hours."""
+"""Labels by the number of hours."""
 USUAL_RANGE = timedelta(hours=6)
 MIN_LENGTH = timedelta(minutes=5)
 LIMITS = ("allocated", "wanted")
@@ -31,7 +31,7 @@ Series = Mapping[str, Any]
 
 
 def offered_ranges(age: timedelta) -> dict[float, str]:
-    """Up to the first that covers the whole life of the subject."""
+    """Returns the ranges up to the first that covers the whole life of the subject."""
     longest = covering_range(age)
     return {hours: text for hours, text in RANGES.items() if hours <= longest}
 
@@ -39,7 +39,7 @@ def offered_ranges(age: timedelta) -> dict[float, str]:
 def choose_range(
     asked: float | None, age: timedelta = timedelta.max, resting_for: timedelta = timedelta()
 ) -> float:
-    """In hours. By default it reaches back to when a resting service last had replicas."""
+    """Returns hours. The default reaches back to when a resting service last had replicas."""
     usual = covering_range(max(USUAL_RANGE, resting_for + timedelta(hours=1)))
     return min(next((each for each in RANGES if each == asked), usual), covering_range(age))
 
@@ -54,7 +54,10 @@ def chart_length(hours: float, age: timedelta) -> timedelta:
 
 
 def from_first_value(metrics: Mapping[str, Any]) -> Mapping[str, Any]:
-    """For a subject whose age is not known. Some lines are zero also before it existed."""
+    """Starts the chart at the first non-zero value, for a subject whose age is unknown.
+
+    Some lines are zero even before the subject existed.
+    """
     series = (each for panel in metrics["panels"] for each in panel["series"])
     first = min(
         (at for each in series for at, value in each["points"] if value), default=metrics["from"]
@@ -99,7 +102,7 @@ def chart(panel: Mapping[str, Any], times: Sequence[int]) -> dict[str, Any]:
 
 
 def is_flat(panel: Mapping[str, Any]) -> bool:
-    """Empty, or always zero where that is no problem."""
+    """Returns whether the panel is empty, or always zero where that is no problem."""
     values = [value for each in panel["series"] for _, value in each["points"]]
     return not values or not (any(values) or panel.get("limitIsMinimum"))
 
@@ -115,7 +118,7 @@ def readable_unit(unit: str, series: Sequence[Series]) -> tuple[str, float]:
 def limit_line(
     limit: float | None, size: float, series: Sequence[Mapping[str, Any]], length: int
 ) -> list[dict[str, Any]]:
-    """Only near the values. Otherwise, it would make their lines flat."""
+    """Draws the limit only if it is near the values, whose lines it would otherwise flatten."""
     known = [value for each in series for value in each["values"] if value is not None]
     if not limit or not known or max(known) < limit / size / 2:
         return []
@@ -123,7 +126,7 @@ def limit_line(
 
 
 def one_per_limit(series: Sequence[Series]) -> list[Series]:
-    """The highest at each time, because replicas come and go."""
+    """Keeps the highest value of each limit at each time, because replicas come and go."""
     limits: dict[str, dict[int, float]] = {}
     for each in series:
         if each["name"] in LIMITS:

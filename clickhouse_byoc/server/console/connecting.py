@@ -38,7 +38,7 @@ class Address:
 
     @property
     def quoted_user(self) -> str:
-        """As a string in Python, JavaScript, Go and Java."""
+        """Returns the user as a string literal for Python, JavaScript, Go and Java."""
         return json.dumps(self.user, ensure_ascii=False)
 
     def with_ca(self, text: str) -> str:
@@ -71,7 +71,7 @@ def snippets(
 
 
 def client(at: Address) -> Snippet:
-    """At the name for migrations, the ingress translates schema statements as it does for HTTPS."""
+    """Uses the host name for migrations, where the ingress translates DDL as it does for HTTPS."""
     host = at.host.replace(".", f"{MIGRATIONS}.", 1) if at.is_secure else at.host
     code = f"""{at.with_ca(f"SSL_CERT_FILE={CA_FILE} ")}clickhouse-client \\
   --host {host} --port {at.port}{" --secure" if at.is_secure else ""} \\

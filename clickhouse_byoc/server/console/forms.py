@@ -21,7 +21,7 @@ async def sent_form(request: Request) -> Form:
 
 
 async def sent_lists(request: Request) -> dict[str, list[str]]:
-    """All values of each field, for check boxes."""
+    """Returns all values of each field, as check boxes need."""
     form = await request.form()
     return {name: [str(each).strip() for each in form.getlist(name)] for name in form}
 
@@ -31,7 +31,7 @@ SentLists = Annotated[dict[str, list[str]], Depends(sent_lists)]
 
 
 def number(form: Form, name: str) -> int | None:
-    """None if the field is empty."""
+    """Returns None if the field is empty."""
     text = form.get(name, "")
     if not text:
         return None
@@ -50,7 +50,7 @@ def at_least_one(sent: dict[str, list[str]], name: str, noun: str) -> list[str]:
 
 
 def access_list(text: str) -> list[dict[str, str]]:
-    """One address or range per line, with an optional description after it."""
+    """Parses one address or range per line, with an optional description after it."""
     entries = []
     for line in filter(None, map(str.strip, text.splitlines())):
         source, _, description = one_line(line).partition(" ")
@@ -65,12 +65,12 @@ def access_list(text: str) -> list[dict[str, str]]:
 
 
 def one_line(text: str) -> str:
-    """With single spaces in place of line breaks and other control characters."""
+    """Replaces line breaks and other control characters with single spaces."""
     return " ".join(CONTROL_CHARACTER.sub(" ", text).split())
 
 
 def tags(text: str) -> list[dict[str, str]]:
-    """One KEY=VALUE per line."""
+    """Parses one KEY=VALUE per line."""
     pairs = (line.partition("=") for line in filter(None, map(str.strip, text.splitlines())))
     return [{"key": key.strip(), "value": value.strip()} for key, _, value in pairs]
 

@@ -38,7 +38,7 @@ def service_figures(values: Values) -> tuple[Figure, ...]:
 
 
 def usage(label: str, values: Values, used: str, allocated: str, unit: str) -> Figure:
-    """Of all replicas together."""
+    """Returns the usage of all replicas together."""
     suffix = " cores" if unit == "cores" else ""
     if used not in values:
         return Figure(label, DASH, "Not measured yet")

@@ -64,7 +64,7 @@ class Page:
     organization_id: UUID
     grants: Grants
     fingerprint: str | None
-    """Of the form that was sent, if reloading must not repeat it."""
+    """The fingerprint of the submitted form, if reloading must not repeat it."""
 
     @property
     def is_resent(self) -> bool:
@@ -76,7 +76,7 @@ class Page:
         return f"/organizations/{self.organization_id}"
 
     def may(self, permission: Permission, service_id: str | None = None) -> bool:
-        """Only to choose what to show: the API checks every request itself."""
+        """Decides only what to show: the API checks every request itself."""
         return self.grants.include(permission, service_id)
 
     async def get(self, path: str, **query: Any) -> Any:
@@ -109,7 +109,7 @@ class Page:
         return response
 
     def redirect(self, path: str, notice: str = "") -> Response:
-        """After a form was sent, so that reloading the page does not send it again."""
+        """Redirects after a form was sent, so that reloading the page does not send it again."""
         query = f"?{urlencode({'notice': notice})}" if notice else ""
         return RedirectResponse(f"{self.home}{path}{query}", 303)
 

@@ -1,4 +1,4 @@
-"""The form for a new pipe, and the request that it stands for."""
+"""The form for a new pipe, and the request that it produces."""
 
 from __future__ import annotations
 

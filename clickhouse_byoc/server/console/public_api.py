@@ -60,7 +60,7 @@ class PublicApi:
         return answer
 
     async def find(self, path: str, **query: Any) -> Any | None:
-        """None where nothing is configured, and where the feature does not exist."""
+        """Returns None if nothing is configured or the feature does not exist."""
         try:
             return await self.get(path, **query)
         except RefusedError as refused:
@@ -81,7 +81,7 @@ class PublicApi:
         return await self._send("DELETE", path)
 
     async def change_headers(self) -> dict[str, str]:
-        """For a request that bypasses this client: see relay.py."""
+        """Returns the headers for a request that bypasses this client: see relay.py."""
         return {**self._client.headers, FORM_HEADER: await self._form_token()}
 
     async def sign_in(self, email: str, password: str) -> list[str]:
@@ -143,7 +143,7 @@ def cookies(response: Response) -> list[str]:
 
 
 def error_text(response: Response) -> str:
-    """Without the code word that the text begins with."""
+    """Strips the code word that the text begins with."""
     try:
         text = str(response.json()["error"])
     except (ValueError, KeyError, TypeError):

@@ -37,7 +37,7 @@ RESTING_STATES = (
 )  # fmt: skip
 WORDS = {"awaking": "waking up", "infra-ready": "ready", "in_progress": "in progress"}
 DASH = "\N{EN DASH}"
-"""For values that are not known."""
+"""Shown for values that are not known."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -73,7 +73,7 @@ def may(permission: str, service_id: str | None = None) -> bool:
 
 
 def icon(name: str) -> Markup:
-    """One of vendor/icons.txt. It only decorates: screen readers need a text beside it."""
+    """Renders an icon of vendor/icons.txt. Screen readers skip it, so put a text beside it."""
     return Markup('<svg class="icon" aria-hidden="true"><use href="{}#{}"/></svg>').format(
         static_url("vendor/icons.svg"), name
     )
@@ -93,7 +93,7 @@ def words(reason: str) -> str:
 
 
 def moment(value: str | datetime | None) -> Markup:
-    """In UTC. The browser turns it into local time."""
+    """Renders a time in UTC, which the browser converts to local time."""
     if not value:
         return Markup('<span class="quiet">never</span>')
     instant = datetime.fromisoformat(value) if isinstance(value, str) else value
@@ -110,7 +110,7 @@ def day(value: str) -> str:
 
 
 def options(documents: Iterable[Mapping[str, Any]], key: str, text: str) -> list[tuple[Any, Any]]:
-    """For `parts.select`."""
+    """Returns the options for `parts.select`."""
     return [(each[key], each[text]) for each in documents]
 
 
@@ -132,7 +132,7 @@ def duration(seconds: float | Undefined | None) -> str:
 
 
 def seconds(value: float | Undefined | None) -> str:
-    """A measured time, unlike `duration`, which is for waiting."""
+    """Formats a measured time. Use `duration` for waiting times."""
     return DASH if value is None or isinstance(value, Undefined) else amount(value, "s")
 
 

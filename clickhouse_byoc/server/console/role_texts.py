@@ -26,12 +26,12 @@ PERMISSIONS = {
     Permission.SQL_READ: "Read with SQL",
     Permission.SQL_ADMIN: "Run any SQL",
 }
-"""Those whose own name does not say it well."""
+"""Labels for the permissions whose own names are unclear."""
 MAX_NAMED = 4
 
 
 def role_summary(role: Mapping[str, Any]) -> str:
-    """One line."""
+    """Summarizes the role in one line."""
     if role["type"] != "custom" and role["name"] in SYSTEM_ROLES:
         return SYSTEM_ROLES[role["name"]]
     parts = (

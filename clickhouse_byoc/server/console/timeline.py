@@ -19,7 +19,7 @@ REQUESTS = {
     "service_update_autoscaling_idling": "Idling changed",
     "service_update_autoscaling_schedule": "Schedule changed",
 }
-"""By the type of an activity. Others have the title that the page Activity gives them."""
+"""Titles by activity type. Other types keep the title that the page Activity gives them."""
 BOOKKEEPING = frozenset(
     {
         Action.ENSURE_OBJECTS,
@@ -54,7 +54,7 @@ TITLES: Mapping[str, str] = {
     "SizeBySchedule": "Resized by the schedule",
     "SizeInBounds": "Resized to fit its limits",
 }
-"""By an event's reason, or else by its action."""
+"""Titles by an event's reason, or else by its action."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -69,14 +69,14 @@ class Entry:
 
 
 def timeline(events: Sequence[Document], activities: Sequence[Document]) -> list[Entry]:
-    """Newest first. Events have whole seconds, and follow the request that caused them."""
+    """Sorts newest first. Events have whole seconds, and follow the request that caused them."""
     entries = [*event_entries(events), *map(activity_entry, activities)]
     entries.sort(key=lambda each: each.at.replace(microsecond=0), reverse=True)
     return entries[:MAX_ENTRIES]
 
 
 def event_entries(events: Sequence[Document]) -> Iterator[Entry]:
-    """Of steps that were repeated, only the last."""
+    """Keeps only the last of repeated steps."""
     previous = None
     for each in events:
         reason, action = each["reason"], each.get("action")
@@ -110,7 +110,7 @@ def activity_entry(activity: Document) -> Entry:
 
 
 def flatten(values: Document) -> Document:
-    """So that only the parts of a section that changed are listed."""
+    """Flattens sections, so that only their changed parts are listed."""
     found: dict[str, Any] = {}
     for name, value in values.items():
         parts = value if isinstance(value, dict) else {"": value}

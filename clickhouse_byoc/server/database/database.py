@@ -36,14 +36,15 @@ class Database:
 
     @contextmanager
     def write(self) -> Iterator[Session]:
-        """One transaction: committed at the end, undone by an exception."""
+        """Yields a transaction, which is committed at the end or rolled back by an exception."""
         with Session(self.writing, expire_on_commit=False) as session, session.begin():
             yield session
         self._writes += 1
 
     def recent(self, name: Hashable, read: Callable[[Session], Result]) -> Result:
-        """For what almost every request needs. Writes of this process are visible at once, those of
-        other servers within a second."""
+        """Caches data that almost every request needs. Writes of this process are visible at once,
+        those of other servers within a second.
+        """
         writes, now_s = self._writes, time.monotonic()
         known = self._recent.get(name)
         if known is not None and known[0] == writes and now_s - known[1] < RECENT_S:

@@ -39,7 +39,7 @@ def configuration(connection: Connection) -> Config:
 
 
 def render_column_type(kind: str, item: Any, _: object) -> str | Literal[False]:
-    """How a new migration spells our column types."""
+    """Renders our column types in a new migration."""
     if kind == "type" and isinstance(item, Moment | DateTime):
         return "sa.DateTime(timezone=True)"
     return False

@@ -22,7 +22,7 @@ from clickhouse_byoc.server.identity.permissions import Permission, Policy, firs
 class AccessChange:
     session: Session
     known: OrganizationAccess
-    """With the permissions that the caller has now, not when the request began."""
+    """The access with the caller's current permissions, not those from the start of the request."""
 
     def refuse_beyond(self, policies: Collection[Policy]) -> None:
         """Callers cannot grant permissions that they lack, or change the access of someone who has
@@ -66,5 +66,5 @@ def access_change(access: OrganizationAccess, permission: Permission) -> Iterato
 
 
 def lock_organization(session: Session, organization_id: UUID) -> None:
-    """Until the transaction ends. SQLite has one writer anyway."""
+    """Holds the lock until the transaction ends. SQLite has only one writer anyway."""
     session.get_one(Organization, organization_id, with_for_update={"key_share": True})

@@ -24,11 +24,11 @@ class AssignedRole:
     name: str
     is_system: bool
     legacy_name: str | None = None
-    """In the deprecated fields `role` and `roles`."""
+    """The name in the deprecated fields `role` and `roles`."""
 
 
 def known_roles(session: Session, organization_id: UUID) -> dict[UUID, AssignedRole]:
-    """All roles that an organization has."""
+    """Returns the organization's system and custom roles."""
     found = {
         each.id_in(organization_id): AssignedRole(
             id=each.id_in(organization_id),
@@ -59,7 +59,7 @@ def roles_by_id(
 def roles_by_actor(
     session: Session, organization_id: UUID, kind: ActorKind, actor_id: UUID | None = None
 ) -> Mapping[UUID, Sequence[AssignedRole]]:
-    """Of one person or key, or of all. Actors without a role have an empty list."""
+    """Returns the roles of one person or key, or of all. Actors without any get an empty list."""
     known = known_roles(session, organization_id)
     asked = select(Assignment).where(
         Assignment.organization_id == organization_id, Assignment.actor_kind == kind
@@ -155,7 +155,7 @@ def policies_of_roles(
 
 
 def stored_policy(row: Mapping[str, Any]) -> Policy:
-    """From the form in which the API shows it, which is also how it is kept."""
+    """Parses a policy in the API's format, which is also how it is stored."""
     sql_role = (row.get("tags") or {}).get("roleV2")
     return Policy(
         allow=row["allowDeny"] == "ALLOW",

@@ -89,7 +89,7 @@ def refuse_inactive(key: Key, address: str | None, moment: datetime) -> None:
 
 
 def is_listed(address: str | None, entries: Iterable[dict[str, str]]) -> bool:
-    """True if one of the entries covers the address. Entries were checked when they were saved."""
+    """Returns whether an entry covers the address. Entries were checked when they were saved."""
     return is_within(address, (each["source"] for each in entries))
 
 

@@ -17,7 +17,7 @@ class Caller:
     name: str
     email: str = ""
     policies: Mapping[UUID, tuple[Policy, ...]]
-    """By organization. A key has exactly one."""
+    """Policies by organization. A key has exactly one organization."""
     address: str | None
     user_agent: str | None
 

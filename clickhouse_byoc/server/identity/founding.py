@@ -29,7 +29,7 @@ FIRST_KEY = "first key"
 
 @dataclass(frozen=True, kw_only=True)
 class NewKey:
-    """Its id and secret, which are shown once."""
+    """A new key's id and secret, which are shown once."""
 
     key_id: str
     key_secret: str
@@ -64,7 +64,7 @@ def bootstrap_organization(
 
 
 def add_key(session: Session, organization_id: UUID, name: str) -> NewKey:
-    """With all permissions."""
+    """Adds a key with all permissions."""
     key_id, secret = new_key_id(), new_key_secret()
     key = Key(
         organization_id=organization_id,

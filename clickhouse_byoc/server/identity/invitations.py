@@ -56,7 +56,7 @@ class InvitationWithRoles:
     invitation: Invitation
     roles: Sequence[AssignedRole]
     link: str | None = None
-    """Only for a new invitation that nobody delivers."""
+    """The link is set only for a new invitation that nobody delivers."""
 
 
 def invite(access: OrganizationAccess, email: str, role_ids: Sequence[UUID]) -> InvitationWithRoles:
@@ -158,7 +158,7 @@ def withdraw(access: OrganizationAccess, invitation_id: UUID) -> None:
 
 
 def open_invitation(session: Session, token_hash: str) -> Invitation:
-    """Of two servers that accept the same one, the second waits here, and then finds nothing."""
+    """If two servers accept the same invitation, the second waits here and then finds nothing."""
     organization_id = session.scalar(
         select(Invitation.organization_id).where(Invitation.token_hash == token_hash)
     )
@@ -197,7 +197,7 @@ def accept(session: Session, invitation: Invitation, person: Caller) -> None:
 
 
 def with_roles(session: Session, invitation: Invitation) -> InvitationWithRoles:
-    """Without roles that were deleted since."""
+    """Omits roles that have since been deleted."""
     known = known_roles(session, invitation.organization_id)
     found = (known.get(UUID(each)) for each in invitation.role_ids)
     return InvitationWithRoles(invitation=invitation, roles=[each for each in found if each])

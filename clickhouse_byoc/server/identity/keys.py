@@ -196,7 +196,7 @@ def actor_of(key: Key) -> Actor:
 
 
 def activity_values(key: Key, roles: Sequence[AssignedRole]) -> dict[str, Any]:
-    """What activities keep of a key."""
+    """Returns the values of a key that activities record."""
     return {
         "name": key.name,
         "enabled": key.enabled,

@@ -32,7 +32,7 @@ class MemberWithRoles:
 
 
 def list_members(session: Session, organization_id: UUID) -> list[MemberWithRoles]:
-    """Those who joined first come first."""
+    """Returns the members in the order in which they joined."""
     roles = roles_by_actor(session, organization_id, ActorKind.USER)
     asked = (
         select(Member, Person)

@@ -36,14 +36,14 @@ class Checks:
 @dataclass(frozen=True, kw_only=True)
 class Identity:
     subject: str
-    """With the issuer, so that it stays unique after a change of the provider."""
+    """The subject includes the issuer, so that it stays unique after a change of the provider."""
     email: str
-    """In lower case. The provider has verified it."""
+    """The address in lower case, verified by the provider."""
     name: str
 
 
 class OpenIdClient:
-    """One sign-in. It reads the provider's current addresses and keys."""
+    """A client for one sign-in. It reads the provider's current addresses and keys."""
 
     def __init__(self, provider: OpenIdProvider, redirect_uri: str) -> None:
         self.provider = provider
@@ -57,7 +57,7 @@ class OpenIdClient:
         )
 
     def address(self, checks: Checks) -> str:
-        """Where the browser goes to sign in."""
+        """Returns the URL at which the browser signs in."""
         url, _ = self.client.create_authorization_url(
             self.metadata()["authorization_endpoint"],
             state=checks.state,
@@ -67,7 +67,7 @@ class OpenIdClient:
         return str(url)
 
     def identity(self, code: str, checks: Checks) -> Identity:
-        """Who has signed in. Raises ApiError."""
+        """Returns who has signed in. Raises ApiError."""
         metadata = self.metadata()
         try:
             token = self.client.fetch_token(

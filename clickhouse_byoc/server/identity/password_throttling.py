@@ -60,7 +60,7 @@ def wait_after(failures: int, subject: Subject) -> timedelta:
 
 
 def waiting_time(seconds: int) -> str:
-    """Rounded up to whole minutes after the first."""
+    """Rounds times above one minute up to whole minutes."""
     amount, unit = (seconds, "second") if seconds <= 60 else (-(-seconds // 60), "minute")
     return f"{amount} {unit}" if amount == 1 else f"{amount} {unit}s"
 

@@ -42,14 +42,14 @@ class RoleDescription:
     name: str
     is_system: bool
     policies: Sequence[Mapping[str, Any]]
-    """As the API writes them, each with its id."""
+    """The policies in the API's format, each with its id."""
     actors: Sequence[Actor]
     created_at: datetime
     updated_at: datetime
 
 
 def list_roles(session: Session, organization_id: UUID) -> list[RoleDescription]:
-    """System roles first."""
+    """Lists system roles first."""
     asked = select(Role).where(Role.organization_id == organization_id).order_by(Role.name)
     return [
         *(describe_system(session, organization_id, each) for each in SYSTEM_ROLES),
@@ -248,7 +248,7 @@ def describe_system(session: Session, organization_id: UUID, role: SystemRole) -
 
 
 def policy_document(policy: Policy, policy_id: UUID) -> dict[str, Any]:
-    """As the API shows it. Of the permissions that are tags, the stronger one counts."""
+    """Returns the API's format. Of the permissions that are tags, the stronger one counts."""
     tags = [
         each for each in (Permission.SQL_ADMIN, Permission.SQL_READ) if each in policy.permissions
     ]

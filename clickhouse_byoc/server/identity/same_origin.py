@@ -15,7 +15,7 @@ FORM_HEADER = "X-Form-Token"
 
 
 def refuse_other_sites(request: Request, session_token: str, public_url: str) -> None:
-    """For each request with a session cookie. Those that change something need the form token."""
+    """Checks a request with a session cookie. One that changes something needs the form token."""
     if request.method in READING:
         return
     refuse_other_origins(request, public_url)

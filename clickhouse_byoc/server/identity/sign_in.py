@@ -46,7 +46,7 @@ class Visitor:
 @dataclass(frozen=True, kw_only=True)
 class SignInResult:
     token: str
-    """For the session cookie."""
+    """The token for the session cookie."""
     person: Person
     return_to: str = HOME
 
@@ -63,11 +63,11 @@ class OpenInvitation:
 
 @dataclass(frozen=True, kw_only=True)
 class ProviderRedirect:
-    """To the OpenID provider."""
+    """A redirect to the OpenID provider."""
 
     address: str
     state: str
-    """For a cookie: only the browser that left can come back."""
+    """The state is stored in a cookie, so that only the browser that left can come back."""
 
 
 def sign_in(plane: ControlPlane, visitor: Visitor, email: str, password: str) -> SignInResult:
@@ -139,7 +139,7 @@ def join(
 def redirect_to_provider(
     plane: ControlPlane, return_to: str = HOME, invitation: str | None = None
 ) -> ProviderRedirect:
-    """`invitation` is the token of one that the person accepts with it."""
+    """`invitation` is the token of an invitation that the person accepts by signing in."""
     client = open_id_client(plane)
     checks = Checks(state=new_token(), nonce=new_token(), code_verifier=new_token() + new_token())
     address = client.address(checks)
@@ -236,7 +236,7 @@ def begin(session: Session, plane: ControlPlane, visitor: Visitor, person: Perso
 
 
 def record(session: Session, visitor: Visitor, person: Person, type_: str) -> None:
-    """In each organization of the person."""
+    """Records the activity in each of the person's organizations."""
     caller = caller_for(visitor, person)
     for organization_id in organizations_of(session, person.id):
         session.add(activity(caller, organization_id, type_))

@@ -17,7 +17,7 @@ from clickhouse_byoc.server.identity.permissions import (
 class SystemRole:
     name: str
     legacy_name: str | None
-    """In the deprecated field `roles` of keys and members."""
+    """The name in the deprecated field `roles` of keys and members."""
     permissions: frozenset[Permission]
 
     def id_in(self, organization_id: UUID) -> UUID:
@@ -45,7 +45,7 @@ MEMBER = SystemRole(
 QUERY_ENDPOINTS = SystemRole(
     name="Query endpoints", legacy_name="query_endpoints", permissions=frozenset()
 )
-"""For keys that only send queries. Each service lists the keys that it allows."""
+"""A role for keys that only send queries. Each service lists the keys that it allows."""
 
 SYSTEM_ROLES = (ADMIN, DEVELOPER, MEMBER, QUERY_ENDPOINTS)
 

@@ -65,7 +65,7 @@ def expected_phase(pipe: Pipe) -> PipePhase:
 
 
 def progress_document(pipe: Pipe) -> Document:
-    """Not in the cloud's API."""
+    """Returns fields that the cloud's API does not have."""
     status = pipe.status
     said = {"reason": status.reason or None, "message": status.message or None}
     return {

@@ -1,5 +1,7 @@
-"""The source of a pipe in the words of ClickPipes and in those of the Pipe object. No credentials
-are in either."""
+"""Converts the source of a pipe between the formats of ClickPipes and of the Pipe object.
+
+Neither contains credentials.
+"""
 
 from __future__ import annotations
 
@@ -19,13 +21,13 @@ API_NAMES = {
     SourceKind.POSTGRES: "postgres",
 }
 PLAINTEXT = "PLAINTEXT://"
-"""ClickPipes has no field that turns TLS off, so a broker says it, as in Kafka's own settings."""
+"""ClickPipes has no field that turns TLS off, so a broker's prefix does, as in Kafka's settings."""
 COMMAND_FIELDS = ("resyncToken", "keepSlot")
 """Commands set them, and the API does not show them."""
 
 
 def object_source(source: ReadOnlyDocument) -> Document:
-    """With the object's defaults, and without fields that have no effect."""
+    """Applies the object's defaults, and drops fields that have no effect."""
     kinds = [kind for kind, name in API_NAMES.items() if name in source]
     if len(kinds) != 1:
         raise InvalidRequestError(f"source: set one of {', '.join(API_NAMES.values())}.")

@@ -20,7 +20,7 @@ from clickhouse_byoc.server.provisioning.new_infrastructure import NewInfrastruc
 from clickhouse_byoc.server.settings import Provisioning
 
 Text = Annotated[str, Field(max_length=1224)]
-"""As long as an external ID may be."""
+"""The limit is the maximum length of an external ID."""
 Texts = Annotated[tuple[Text, ...], Field(max_length=20)]
 REQUIRED = "is required."
 USUAL_ZONES = 3
@@ -62,7 +62,7 @@ class Choices(Body):
 
 
 def request_of(choices: Choices) -> NewInfrastructure:
-    """Only with what belongs to the chosen kind of network."""
+    """Uses only the choices that belong to the chosen kind of network."""
     request = NewInfrastructure(
         region=choices.region_id or "",
         account=choices.account_id or "",

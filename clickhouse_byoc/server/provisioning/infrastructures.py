@@ -82,7 +82,7 @@ class Infrastructures:
             return session.execute(select(func.count(Organization.id))).scalar_one() > 1
 
     def template(self, organization_id: UUID, request: NewInfrastructure, tool: str) -> Any:
-        """The access template, which stays fit for an infrastructure that exists already."""
+        """Returns the access template, which remains valid for an existing infrastructure."""
         settings = self.projects.settings.provisioning
         own = self._in_account(request).where(
             Infrastructure.organization_id == organization_id,

@@ -1,4 +1,4 @@
-"""What a request for a new infrastructure means, before anything is created. Changes nothing."""
+"""Plans and checks a request for a new infrastructure, without changing anything."""
 
 from __future__ import annotations
 
@@ -45,7 +45,7 @@ class NewInfrastructure:
     region: str
     account: str
     zone_letters: tuple[str, ...] = ()
-    """With an existing VPC, the zones that its subnets must be in."""
+    """The zones that the subnets must be in, if the VPC already exists."""
     vpc_cidr: str | None = None
     vpc: str | None = None
     private_subnets: tuple[str, ...] = ()
@@ -56,7 +56,7 @@ class NewInfrastructure:
     tenant: str | None = None
     client_id: str | None = None
     organization: UUID | None = None
-    """The caller's, never a value from the request."""
+    """The caller's organization, never a value from the request."""
     is_shared: bool = False
     """Whether the control plane has other organizations."""
     tags: Mapping[str, str] = field(default_factory=dict)
@@ -189,7 +189,7 @@ def check_account(text: str, projects: Projects) -> Preflight:
 
 
 def failed_claim(error: NotOnboardedError) -> Preflight:
-    """Nothing else may be checked then."""
+    """Returns a preflight with only this failure, because nothing else may be checked then."""
     result = CheckResult(
         area="access",
         subject="identity from the template",

@@ -49,19 +49,19 @@ class Projects:
         return self.new_environment() if infrastructure.project is None else dict(os.environ)
 
     def new_environment(self) -> Mapping[str, str]:
-        """Of infrastructures that this control plane creates."""
+        """Returns the environment for infrastructures that this control plane creates."""
         settings = self.settings.provisioning
         return {**environment_with(settings.environment_file), **token_variables(settings)}
 
     def folder(self, infrastructure: Infrastructure) -> Path:
-        """Recreated if it is missing or out of date."""
+        """Recreates the folder if it is missing or out of date."""
         if infrastructure.project is not None:
             return Path(infrastructure.project)
         folder = self._own_folder(infrastructure)
         return write_project(folder, infrastructure.stack, infrastructure.stack_file)
 
     def run_folder(self, infrastructure: Infrastructure, stack_text: str) -> Path:
-        """A run has its own, because readers may rewrite the stack file in theirs at any time."""
+        """A run has its own folder, because readers may rewrite their stack file at any time."""
         folder = self._own_folder(infrastructure) / "run"
         return write_project(folder, infrastructure.stack, stack_text)
 
@@ -92,7 +92,7 @@ class Projects:
         return cluster_from_text(operating_kubeconfig(kubeconfig, identities), stack, environment)
 
     def output(self, infrastructure: Infrastructure, name: str) -> Any:
-        """None if the stack has no such output."""
+        """Returns None if the stack has no such output."""
         found = output_text(self._open(infrastructure).decrypted_state(), name)
         return None if found is None else json.loads(found)
 
@@ -105,8 +105,9 @@ class Projects:
 
 
 def identities_of(stack_text: str) -> PhaseIdentities | None:
-    """None if the server's own credentials are used. Also for a stack file that this release
-    refuses, whose cluster must stay reachable."""
+    """Returns None if the server's own credentials are used, or if this release refuses the stack
+    file, because its cluster must stay reachable.
+    """
     try:
         config = config_of(stack_text)
     except InvalidRequestError:

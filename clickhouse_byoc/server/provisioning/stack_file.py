@@ -21,7 +21,7 @@ EVERYBODY = ("0.0.0.0/0",)
 
 @dataclass(frozen=True, kw_only=True)
 class Changes:
-    """None: as before."""
+    """Changes to a stack file. None leaves a setting unchanged."""
 
     tags: Mapping[str, str] | None = None
     private_link: bool | None = None
@@ -43,8 +43,11 @@ def new_stack_file(configuration: Document, defaults: Document, form: StackForm)
 
 
 def changed_stack_file(text: str, changes: Changes, defaults: Document, form: StackForm) -> str:
-    """The same text if nothing differs. Images follow the defaults, because each release of the
-    control plane needs its own. So does the port for MySQL clients, once the defaults have it."""
+    """Returns the same text if nothing differs.
+
+    Images follow the defaults, because each release of the control plane needs its own. So does the
+    port for MySQL clients, once the defaults have it.
+    """
     document = yaml.safe_load(text)
     config = document["config"]
     before = copy.deepcopy(config)

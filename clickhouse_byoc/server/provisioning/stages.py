@@ -88,8 +88,10 @@ def final_stages(stages: Mapping[str, Stage]) -> dict[str, Stage]:
 def documents(
     operation: RunOperation, known: Mapping[str, Stage], before: Sequence[Any], moment: datetime
 ) -> list[dict[str, Any]]:
-    """All stages of an operation in the API's form. Those that have not changed since the documents
-    `before` keep their time."""
+    """Returns all stages of an operation in the API's format.
+
+    Stages that have not changed since the documents in `before` keep their time.
+    """
     names = [*STAGES[operation], *((OTHER,) if OTHER in known else ())]
     stages = [known.get(name, Stage(name=name)) for name in names]
     return [document(stage, found, moment) for stage, found in zip_named(stages, before)]

@@ -19,7 +19,7 @@ from clickhouse_byoc.server.settings import Settings
 
 POLL_INTERVAL_S = 1.0
 STOP_TIMEOUT_S = 20.0
-"""After that, workers finish on their own, or end with the machine."""
+"""After this time, workers finish on their own, or end with the machine."""
 
 log = structlog.get_logger("server")
 

@@ -57,7 +57,7 @@ def recommended_shape(service: Service, recommendation: ReadOnlyDocument) -> Sha
 
 
 def allowed_shapes(service: Service) -> list[Shape]:
-    """Every number of replicas. Of the many sizes, only the bounds and the usual ones between."""
+    """Returns every replica count. Of the many sizes, it returns only the bounds and usual ones."""
     if band := service.autoscaling.horizontal:
         counts = range(band.min_replicas, band.max_replicas + 1)
         return [(count, service.size.memory_gib) for count in counts]

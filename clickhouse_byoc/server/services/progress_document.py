@@ -29,7 +29,7 @@ def progress_document(service: Service, view: ServiceView, state: ServiceState) 
 
 
 def activity(view: ServiceView, state: ServiceState) -> Document:
-    """Empty if the service is as requested."""
+    """Returns an empty document if the service is as requested."""
     if not view.current:
         return {"reason": "Pending", "message": "the controller has not seen the change yet"}
     accepted, ready, op = view.condition("Accepted"), view.condition("Ready"), view.operation

@@ -42,7 +42,7 @@ class RenderedService:
 
 @dataclass(frozen=True, eq=False)
 class RenderedCluster:
-    """All services of one cluster at one moment."""
+    """All services of one cluster at one point in time."""
 
     documents: object
     place: tuple[str, str]

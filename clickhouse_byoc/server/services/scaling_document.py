@@ -34,7 +34,7 @@ class Sizes:
 
 
 def base_sizes(service: Service, status: ReadOnlyDocument) -> Sizes:
-    """In effect while no entry of the schedule is active."""
+    """Returns the sizes that apply while no entry of the schedule is active."""
     band = service.autoscaling.horizontal
     replicas = active_rule(status).get("replicasBefore") or service.replicas
     return Sizes(
@@ -96,7 +96,7 @@ def current_scaling(service: Service, status: ReadOnlyDocument, base: Sizes) -> 
 
 
 def duration_document(duration: Duration) -> Document:
-    """Not in the cloud's API."""
+    """The cloud's API has no such document."""
     return asdict(duration)
 
 
@@ -144,5 +144,5 @@ def entries_of(service: Service) -> list[WeeklyEntry]:
 
 
 def entry_id(service: Service, name: str | None) -> str:
-    """Stays the same when the schedule is replaced."""
+    """The id stays the same when the schedule is replaced."""
     return str(uuid5(UUID(service.uid), name or ""))

@@ -27,7 +27,7 @@ PROTOCOLS = {
     "http": "http",
     "native": "native",
 }
-"""By endpoint name, best first. The last two are without TLS, which ClickHouse Cloud lacks."""
+"""Protocols by endpoint name, best first. The last two lack TLS; ClickHouse Cloud has neither."""
 
 
 def service_document(
@@ -79,7 +79,7 @@ def service_document(
 
 
 def endpoints(status: Mapping[str, Any]) -> Iterator[Document]:
-    """One for each protocol. Clients use the first that fits."""
+    """Yields one endpoint for each protocol. Clients use the first that fits."""
     found = {each["name"]: each for each in status.get("endpoints") or ()}
     shown = set()
     for name, protocol in PROTOCOLS.items():
@@ -94,7 +94,7 @@ def endpoints(status: Mapping[str, Any]) -> Iterator[Document]:
 
 
 def mysql_endpoint(service: Service, status: Mapping[str, Any]) -> Iterator[Document]:
-    """It follows a change at once: the Terraform provider reads it back to see the switch."""
+    """Reflects a change at once, because the Terraform provider reads it back to see the switch."""
     hosts = {each["name"]: each["host"] for each in status.get("endpoints") or ()}
     is_current = status.get("observedGeneration", 0) >= service.generation
     host = hosts.get(MYSQL_ENDPOINT if is_current else "ingress-https")

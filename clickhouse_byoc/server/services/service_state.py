@@ -35,7 +35,7 @@ class StateInputs:
     deleting: bool = False
     stop_wanted: bool = False
     wake_wanted: bool = False
-    """Requested, and not yet seen by the controller."""
+    """A wake-up was requested, and the controller has not seen it yet."""
     sleeps: bool = True
     """Idling is on."""
     ready_replicas: int = 1
@@ -51,7 +51,7 @@ def state_of(signs: StateInputs) -> ServiceState:
     if signs.restore_failed:
         return ServiceState.FAILED
     if phase in (None, Phase.PENDING, Phase.CREATING):
-        # The warehouse of a new service is created a moment later.
+        # The warehouse of a new service is created shortly after the service.
         refused = signs.refusal not in ("", Refusal.NO_WAREHOUSE)
         return ServiceState.FAILED if refused else ServiceState.PROVISIONING
     if signs.stop_wanted and signs.refusal != Refusal.PRIMARY_MUST_RUN:

@@ -12,8 +12,9 @@ WITH_REPLICAS = (ServiceState.RUNNING, ServiceState.PARTIALLY_RUNNING, ServiceSt
 def service_verdict(
     state: ServiceState, by_alerts: Verdict, *, change_failed: bool, is_measured: bool
 ) -> Verdict:
-    """The state counts too, because alerts take minutes to fire. No alert is good news only about a
-    service that is measured."""
+    """The state counts too, because alerts take minutes to fire. The absence of alerts means health
+    only if the service is measured.
+    """
     if state in BROKEN or by_alerts is Verdict.CRITICAL:
         return Verdict.CRITICAL
     if state is ServiceState.PARTIALLY_RUNNING or change_failed or by_alerts is Verdict.WARNING:

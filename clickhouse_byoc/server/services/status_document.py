@@ -42,7 +42,7 @@ def status_document(service: KnownService, members: Iterable[RenderedService]) -
 
 
 def problem_documents(service: KnownService) -> list[Document]:
-    """Its own, then those of its warehouse. What a start waits for is in its progress."""
+    """Returns the service's problems, then its warehouse's. Start-up waits count as progress."""
     statuses = (service.status, (service.warehouse or {}).get("status") or {})
     found = (each for status in statuses for each in problems_in(status) if not each.starting)
     return [
@@ -67,8 +67,10 @@ def replica_document(replica: ReplicaView) -> Document:
 
 
 def last_change(status: Document) -> Document | None:
-    """Only if the service has been ready ever since it began. A wake-up or a recovery continues
-    the operation before it, whose times then mean nothing."""
+    """Returns None unless the service has been ready ever since the change began.
+
+    A wake-up or a recovery continues the operation before it, whose times then mean nothing.
+    """
     op = status.get("op") or {}
     ready = (each for each in status.get("conditions") or () if each["type"] == "Ready")
     ready_since = next((c.get("lastTransitionTime") for c in ready if c["status"] == "True"), None)

@@ -44,7 +44,7 @@ from clickhouse_byoc.telemetry.hourly_usage import (
 
 COLLECT_INTERVAL = timedelta(minutes=10)
 RETRY_INTERVAL = timedelta(minutes=1)
-"""After the start, while connections are opened, and after a failure."""
+"""The wait after the start, while connections are opened, and after a failure."""
 MAX_REPORTING_DELAY = timedelta(days=3)
 """After the end of a day, late records are accepted for this long. Then it is locked."""
 MAX_CATCH_UP = timedelta(days=45)
@@ -61,9 +61,9 @@ class UsageCollector:
     metrics: MetricsConnections
     prices: Prices
     records: Mapping[str, UsageRecords] = field(default_factory=dict)
-    """By the cloud of the deployments, which is also that of the bucket."""
+    """The records by the cloud of the deployments, which is also the cloud of the bucket."""
     environment: Callable[[], Mapping[str, str]] = lambda: dict(os.environ)
-    """With the operator's credentials for the bucket."""
+    """Returns an environment with the operator's credentials for the bucket."""
     stopping: threading.Event = field(default_factory=threading.Event)
 
     def start(self) -> None:
@@ -120,7 +120,7 @@ class UsageCollector:
     def hours(
         self, infrastructure: Infrastructure, first: datetime, end: datetime
     ) -> list[HourlyUsage]:
-        """From the bucket, or from the cluster if the bucket has no records of the deployment."""
+        """Reads the bucket, or the cluster if the bucket has no records of the deployment."""
         if found := self.recorded_usage(infrastructure, first, end):
             return found
         if infrastructure.state not in WITH_CLUSTER:

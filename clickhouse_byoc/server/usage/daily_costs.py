@@ -51,7 +51,7 @@ def costs_of_day(hours: Iterable[HourlyUsage], cloud: Rates, fee: Rates) -> dict
 
 
 def cost(parts: Mapping[str, tuple[float, float, float]]) -> Cost:
-    """From the amount, the price of the cloud and that of the operator."""
+    """Each part is an amount, the cloud's price and the operator's price."""
     return Cost(
         metrics={
             name: round(amount * (cloud + fee), DIGITS)

@@ -80,7 +80,7 @@ class KnownNames:
         )
 
     def fallback_identity(self, warehouse: str, service: str) -> Identity:
-        """Deleted before anything about it was recorded."""
+        """Identifies an object that was deleted before anything about it was recorded."""
         owner = self.warehouses.get(warehouse)
         return Identity(
             warehouse_id=uid_of(owner) if owner else uuid5(self.infrastructure_id, warehouse),

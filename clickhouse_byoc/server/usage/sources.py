@@ -25,8 +25,10 @@ COVERAGE_QUERY = f'max(sum_over_time(up{{app="usage-scraper"}}[1h])) * {SCRAPE_S
 def recorded_hours(
     read: Callable[[str], Iterable[Any]], folder: str, first: datetime, end: datetime
 ) -> Iterator[HourlyUsage]:
-    """From the operator's bucket, whose records outlive the deployment. Both times are full hours;
-    `end` is excluded."""
+    """Reads the operator's bucket, whose records outlive the deployment.
+
+    Both times are full hours; `end` is excluded.
+    """
     day = first.replace(hour=0)
     while day < end:
         for usage in map(usage_from, read(f"{folder}/{day:%Y/%m/%d}/")):
@@ -36,12 +38,12 @@ def recorded_hours(
 
 
 def measured_hours(prometheus: Prometheus, first: datetime, end: datetime) -> Iterator[HourlyUsage]:
-    """From the metrics of the usage scraper in the deployment's own Prometheus."""
+    """Reads the metrics of the usage scraper from the deployment's own Prometheus."""
     if first >= end:
         return
 
     def sums(expression: str) -> Iterator[tuple[dict[str, str], datetime, float]]:
-        """Labels, hour and value. Prometheus names the end of an hour."""
+        """Yields labels, hour and value. Prometheus stamps an hour with its end."""
         for series in prometheus.range(
             expression,
             start_s=int((first + HOUR).timestamp()),
@@ -86,5 +88,5 @@ def measured_hours(prometheus: Prometheus, first: datetime, end: datetime) -> It
 
 
 def hourly_sum_query(metric: str, labels: str) -> str:
-    """Adds up the samples of an hour, each of which stands for the time between two scrapes."""
+    """Adds up the samples of an hour, each of which covers the time between two scrapes."""
     return f"sum by ({labels}) (sum_over_time({metric}[1h])) * {SCRAPE_S}"

@@ -30,7 +30,7 @@ class Period:
 
 @dataclass(frozen=True, kw_only=True)
 class EntityCost:
-    """Of a service, or of a warehouse itself."""
+    """The cost of a service, or of a warehouse itself."""
 
     warehouse_id: UUID
     service_id: UUID | None
@@ -40,7 +40,7 @@ class EntityCost:
 
 
 def cost_by_day(session: Session, period: Period) -> dict[date, float]:
-    """Also the days without costs."""
+    """Includes the days without costs."""
     asked = select(DailyCost.day, func.sum(DailyCost.total)).where(*period.conditions)
     sums = {day: total for day, total in session.execute(asked.group_by(DailyCost.day))}  # noqa: C416 - a result has keys()
     days = (period.first + timedelta(days=n) for n in range((period.last - period.first).days + 1))
@@ -50,7 +50,7 @@ def cost_by_day(session: Session, period: Period) -> dict[date, float]:
 def cost_by_entity(
     session: Session, period: Period, *, offset: int, limit: int
 ) -> tuple[list[EntityCost], int]:
-    """One page of them, the most expensive first, and the number of all."""
+    """Returns one page of costs, the most expensive first, and the total number of entities."""
     total = func.sum(DailyCost.total)
     ranking = select(*ENTITY, total).where(*period.conditions).group_by(*ENTITY)
     ranked = session.execute(ranking.order_by(total.desc(), *ENTITY)).all()

@@ -42,7 +42,7 @@ from clickhouse_byoc.server.api.problems import Problem
 from clickhouse_byoc.server.settings import Settings
 
 Routers = Iterable[tuple[str, APIRouter]]
-"""Each with the prefix under which it is served."""
+"""Routers, each with the prefix under which it is served."""
 NULL = {"type": "null"}
 OF_THE_FRAMEWORK = ("HTTPValidationError", "ValidationError")
 """FastAPI's answer to invalid requests, which this server replaces."""
@@ -56,7 +56,7 @@ class Operation:
 
     @property
     def description(self) -> Description:
-        """A route without one is listed too, with what is known of it."""
+        """A route without a description is listed too, with what is known of it."""
         unknown = Description(summary=self.route.name.replace("_", " ").capitalize(), result=Any)
         return DESCRIPTIONS.get(self.route.endpoint, unknown)
 
@@ -153,7 +153,7 @@ def operation_object(operation: Operation, path: str, derived: Mapping[str, Any]
 
 
 def operation_id(summary: str) -> str:
-    """Such as createService. Generated clients name their methods after it."""
+    """Returns an id such as createService. Generated clients name their methods after it."""
     words = re.findall("[a-z0-9]+", summary.lower().replace("'s", ""))
     return to_camel("_".join(each for each in words if each not in ("a", "an", "the")))
 
@@ -178,7 +178,7 @@ def problems_of(path: str) -> Iterable[Problem]:
 
 
 def security_of(path: str, dependant: Dependant) -> list[dict[str, list[str]]]:
-    """Empty for an operation that anyone may call."""
+    """Returns an empty list for an operation that anyone may call."""
     calls = list(dependencies_of(dependant))
     guards = [each for each in calls if isinstance(each, OnOrganization | OnService)]
     if not guards and limited_access not in calls and unlimited_access not in calls:
@@ -195,7 +195,7 @@ def dependencies_of(dependant: Dependant) -> Iterator[Any]:
 
 
 def tidy(schema: Any) -> Any:
-    """Without the titles that repeat a name, and with the meaning of well-known fields."""
+    """Removes titles that repeat a name, and adds the descriptions of well-known fields."""
     if isinstance(schema, list):
         return [tidy(each) for each in schema]
     if not isinstance(schema, dict):
@@ -214,7 +214,7 @@ def tidy(schema: Any) -> Any:
 
 
 def without_null(schema: Mapping[str, Any]) -> dict[str, Any]:
-    """Of a parameter or a field of an answer, which are absent instead."""
+    """Removes null from the schema of a parameter or response field, which is omitted instead."""
     others = [each for each in schema.get("anyOf", ()) if each != NULL]
     rest = {name: each for name, each in schema.items() if name != "anyOf"}
     return (others[0] if len(others) == 1 else {"anyOf": others} if others else {}) | rest

@@ -20,7 +20,7 @@ TOPICS = {
     "Sessions": "^/auth/",
     "Server": "^/health|/openapi",
 }
-"""In the order of the document. The last pattern that is found in a path decides."""
+"""The topics in the order of the document. The last pattern that matches a path decides."""
 OTHER_TOPIC = "Organization"
 
 PARAMETERS = {
@@ -123,7 +123,7 @@ FIELDS = {
     "hashData": "Hashes of an ID and a secret that you have generated yourself.",
     "formToken": "For the header `X-Form-Token` of requests that change something.",
 }
-"""For fields without a docstring."""
+"""Descriptions of fields that have no docstring."""
 
 
 def topic_of(path: str) -> str:

@@ -176,7 +176,7 @@ def all_pipes(access: ServiceAccess) -> list[Document]:
 
 
 def own_pipes(access: ServiceAccess) -> list[Document]:
-    """Oldest first."""
+    """Returns the service's pipes, oldest first."""
     service = access.service.spec.name
     found = [each for each in all_pipes(access) if service_name_of(each) == service]
     return sorted(found, key=lambda each: each["metadata"]["creationTimestamp"])

@@ -88,7 +88,7 @@ def merge_patch(before: ReadOnlyDocument, after: ReadOnlyDocument) -> Document:
 
 
 def values_of(body: BaseModel | None) -> Document:
-    """Without credentials, and without what clients send for a field that is not set."""
+    """Omits credentials, and the empty values that clients send for unset fields."""
     found: Document = {} if body is None else without_empty(body.model_dump(by_alias=True))
     return found
 

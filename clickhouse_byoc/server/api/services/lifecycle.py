@@ -84,7 +84,7 @@ ACTIVITIES = {
     "service_update_autoscaling_replicas": ("replicas", "scaling"),
     "service_update_autoscaling_idling": ("idle",),
 }
-"""By the fields of the object that changed."""
+"""Activity types, with the fields of the object whose change causes them."""
 SHOWN_AS = {"displayName": "name"}
 
 router = APIRouter()
@@ -137,7 +137,7 @@ def created_document(infrastructure: Infrastructure, created: CreatedService) ->
 
 
 def chosen_infrastructure(access: OrganizationAccess, asked: NewServiceBody) -> Infrastructure:
-    """The one with this id, that of the warehouse, or the only one in the region."""
+    """Returns the one with this id, the warehouse's, or the only one in the region."""
     found = [
         each
         for each in access.plane.clusters.infrastructures(access.organization_id)
@@ -271,7 +271,7 @@ def require_warehouse(access: ServiceAccess) -> None:
 
 
 def require_primary(access: ServiceAccess, subject_and_verb: str) -> None:
-    """For changes of the whole warehouse, so that the permissions for its primary decide."""
+    """Changes of the whole warehouse must name its primary, so that its permissions decide."""
     if not access.service.spec.is_primary:
         raise ApiError(
             Problem.BAD_REQUEST,

@@ -21,7 +21,7 @@ from clickhouse_byoc.server.identity.permissions import UNNAMED_SERVICE, Permiss
 from clickhouse_byoc.server.services.rendered_services import render_service
 
 STATE_AGE = "X-State-Age"
-"""In seconds. Sent if a cluster cannot be reached, with its last known state."""
+"""The age in seconds of the last known state, sent if a cluster cannot be reached."""
 INCOMPLETE = "X-Incomplete"
 """Sent with a list if a cluster was never reached. Names its infrastructure."""
 
@@ -31,7 +31,7 @@ def service_answer(access: ServiceAccess) -> Response:
 
 
 def changed_answer(access: ServiceAccess, more: Document | None = None) -> Response:
-    """After a change: the service is looked up again. `more` has further fields."""
+    """Looks the service up again after a change. `more` holds additional fields."""
     found = access.plane.clusters.service(access.organization_id, access.service_id)
     return answer_with(access, found or access.service, more)
 
@@ -73,7 +73,7 @@ def services_answer(access: OrganizationAccess, tags: dict[str, str | None]) -> 
 
 
 def visible_services(access: OrganizationAccess) -> Callable[[UUID], bool] | None:
-    """None if the caller may see every service."""
+    """Returns None if the caller may see every service."""
     policies = access.caller.policies.get(access.organization_id, ())
     by_service = any(
         each.startswith("instance/") and each != "instance/*"
@@ -92,7 +92,7 @@ def with_age(text: bytes, state: ClusterState) -> bytes:
 
 
 def comma_separated_chunks(texts: Iterable[bytes]) -> Iterator[bytes]:
-    """Joins many short ones, and leaves a long one as it is."""
+    """Joins several texts into one chunk, and passes a single one on without copying it."""
     found = list(filter(None, texts))
     if len(found) == 1:
         return iter(found)

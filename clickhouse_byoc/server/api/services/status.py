@@ -1,4 +1,7 @@
-"""Not in the cloud's API: what a service is doing. No request reaches it, so none wakes it."""
+"""Reports what a service is doing. The cloud's API has no such routes.
+
+No request reaches the service, so none wakes it.
+"""
 
 from __future__ import annotations
 
@@ -21,7 +24,7 @@ from clickhouse_byoc.server.services.autoscaling_document import autoscaling_doc
 from clickhouse_byoc.server.services.status_document import status_document
 
 MAX_EVENTS_AGE = timedelta(seconds=15)
-"""A change of the service's object makes them outdated at once."""
+"""A change of the service's object invalidates the cached events at once."""
 
 router = APIRouter()
 Viewer = Annotated[ServiceAccess, on_service(Permission.VIEW_SERVICE)]

@@ -16,7 +16,7 @@ from clickhouse_byoc.server.identity.passwords import SHORTEST_PASSWORD
 
 router = APIRouter(prefix="/organizations/{organization_id}/account")
 REFUSED_FIELDS = {400: "new", 403: "old"}
-"""By the status of the API's refusal."""
+"""The form field to blame, by the status of the API's refusal."""
 
 
 @router.get("")

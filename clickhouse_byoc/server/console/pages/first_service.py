@@ -19,7 +19,7 @@ from clickhouse_byoc.server.console.wizard.steps import STEPS
 
 router = APIRouter(prefix="/organizations/{organization_id}/infrastructure/new/{infrastructure_id}")
 MAX_SIZES = 3
-"""The smallest ones. The page Create service has all."""
+"""Only the smallest sizes are offered here. The page Create service has all."""
 
 
 @router.get("/build")
@@ -91,7 +91,7 @@ async def show(page: Page, infrastructure_id: UUID, form: Form, **more: Any) -> 
 
 
 async def price_of(page: Page, infrastructure_id: str, memory_gib: int) -> Any | None:
-    """None if the operator has no prices for the cloud."""
+    """Returns None if the operator has no prices for the cloud."""
     try:
         return await page.api.post(
             f"{page.home}/estimate", size_fields(infrastructure_id, memory_gib)

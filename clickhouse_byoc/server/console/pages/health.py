@@ -1,4 +1,4 @@
-"""The health of a service or an infrastructure. From stored metrics, so that no service wakes."""
+"""The health of a service or an infrastructure, from stored metrics so that no service wakes."""
 
 from __future__ import annotations
 

@@ -63,7 +63,7 @@ async def show(page: Page, infrastructure_id: UUID, **more: Any) -> Response:
 
 
 async def live_values(page: Page, infrastructure_id: UUID) -> dict[str, Any]:
-    """What build_parts.html shows."""
+    """Returns the values that build_parts.html shows."""
     path = f"/byocInfrastructure/{infrastructure_id}"
     found = await page.get(path)
     return {

@@ -57,7 +57,7 @@ async def show_start(page: Page, cloud: str, **more: Any) -> Response:
 
 
 async def administrators(page: Page) -> list[Any]:
-    """Whom to ask."""
+    """Returns the people whom the visitor can ask."""
     members = await page.find("/members") or ()
     return [
         each
@@ -67,7 +67,7 @@ async def administrators(page: Page) -> list[Any]:
 
 
 async def started_drafts(page: Page) -> list[dict[str, Any]]:
-    """Those with more than a cloud, each with the title of its next step."""
+    """Returns the drafts that have more than a cloud, each with the title of its next step."""
     drafts = await page.get(DRAFTS) if page.may(Permission.MANAGE) else ()
     return [each | {"next": STEPS[step_to_resume(each)]} for each in drafts if is_started(each)]
 
@@ -115,7 +115,7 @@ async def resume(page: Opened, draft_id: UUID) -> Response:
 
 
 async def find_draft(page: Page, draft_id: UUID) -> Draft | None:
-    """None if it has been built."""
+    """Returns None if the draft has already been built."""
     try:
         found: Draft = await page.get(f"{DRAFTS}/{draft_id}")
     except RefusedError:
@@ -202,7 +202,7 @@ async def show_step(page: Page, draft: Draft, step: str, **more: Any) -> Respons
 
 
 async def price_of(page: Page, choices: Draft) -> Any | None:
-    """None if the operator has no prices for the cloud."""
+    """Returns None if the operator has no prices for the cloud."""
     subnets = choices.get("privateSubnetIds", ()) if choices.get("network") == "existing" else ()
     zones = max(len(choices.get("availabilityZoneSuffixes", ())), len(subnets), USUAL_ZONES)
     deployment = {

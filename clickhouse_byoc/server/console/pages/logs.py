@@ -19,7 +19,7 @@ RANGES = {
     24 * 60: "1 day",
     7 * 24 * 60: "1 week",
 }
-"""By minutes."""
+"""Labels by the number of minutes."""
 LEVELS = {
     "": "All levels",
     "info": "Info and above",

@@ -20,7 +20,7 @@ MAX_ACTIVITIES = 10
 LANES = {"Serving": "serving", "Stopped": "resting", "Stopping": "resting"} | dict.fromkeys(
     LEAVING, "leaving"
 )
-"""By the phase of a replica. All others are joining."""
+"""Lanes by the phase of a replica. Replicas in any other phase are joining."""
 
 
 @router.get("")
@@ -55,7 +55,7 @@ def lanes(replicas: Sequence[Document]) -> dict[str, list[Document]]:
 
 
 def clocks(status: Document) -> dict[str, Any]:
-    """Seconds. A copy's end is known only while all copies move."""
+    """Returns times in seconds. A copy's end is known only while all copies make progress."""
     copies = (each.get("copyProgress") for each in status["replicas"])
     left = [each.get("remainingSeconds") for each in copies if each]
     return {

@@ -83,7 +83,7 @@ async def estimate_scaling(shown: Shown, form: Sent) -> Response:
 
 
 async def hourly_price(shown: ServicePage, change: Mapping[str, Any]) -> Any | None:
-    """While the service is awake. None if its cloud has no prices, or the visitor may not ask."""
+    """Returns the price while awake, or None if there are no prices or the visitor may not ask."""
     sizes = {name: change[name] for name in PRICED if name in change}
     body = {"serviceId": shown.service_id, "idleScaling": False, **sizes}
     try:
@@ -93,7 +93,7 @@ async def hourly_price(shown: ServicePage, change: Mapping[str, Any]) -> Any | N
 
 
 def changed_fields(form: Form) -> Form:
-    """Those that differ from what the page showed. Others may have been changed since."""
+    """Returns only the fields that the user edited. Others may have changed in the meantime."""
     return {
         name: value for name, value in form.items() if form.get(f"saved_{name}", value) != value
     }

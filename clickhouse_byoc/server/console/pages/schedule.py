@@ -65,7 +65,7 @@ def entry(form: Form, weekdays: Sequence[str]) -> dict[str, Any]:
 
 
 def week(entries: Sequence[Entry]) -> list[list[list[str]]]:
-    """By hour and weekday in UTC: the names of the entries that apply."""
+    """Returns the names of the entries that apply, by hour and weekday in UTC."""
     cells: list[list[list[str]]] = [[[] for _ in range(7)] for _ in range(24)]
     for each in entries:
         start, end = each["startHourUtc"], each["endHourUtc"]

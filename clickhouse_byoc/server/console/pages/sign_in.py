@@ -98,5 +98,5 @@ def redirect(target: str, cookies: list[str]) -> Response:
 
 
 def own_path(target: str) -> str:
-    """Only paths of this console, so that no link leads elsewhere after signing in."""
+    """Accepts only paths of this console, so that no link leads elsewhere after signing in."""
     return target if target.startswith("/") and not target.startswith(("//", "/\\")) else "/"

@@ -49,7 +49,7 @@ async def rotate_password(shown: Shown, user_id: UUID) -> Response:
 async def show_password(
     shown: ServicePage, path: str, body: Mapping[str, Any], **values: Any
 ) -> Response:
-    """It is shown only once, so the answer is the page itself."""
+    """The password is shown only once, so the response is the page itself, not a redirect."""
     if shown.page.is_resent:
         return shown.page.redirect(f"{shown.path}/users", "resent")
     try:

@@ -12,4 +12,4 @@ EXISTING_CLUSTER = CloudTerms(
 TERMS: dict[str, CloudTerms] = {
     cloud.value: WIZARDS.get(cloud, EXISTING_CLUSTER) for cloud in Cloud
 }
-"""Also for deployments that are only registered."""
+"""This also covers clouds whose deployments can only be registered."""

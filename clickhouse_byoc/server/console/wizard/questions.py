@@ -26,7 +26,7 @@ class Template:
     file: str
     instruction: str
     commands: tuple[str, ...]
-    """With {file}, {account} and {region}."""
+    """Commands with the placeholders {file}, {account} and {region}."""
 
     def script(self, account: str, region: str) -> str:
         return "\n".join(self.commands).format(file=self.file, account=account, region=region)
@@ -39,7 +39,7 @@ class CloudTerms:
     title: str
     account_noun: str
     places: Mapping[str, Mapping[str, str]]
-    """By part of the world, where each region is. The API decides which ones are offered."""
+    """The location of each region, by part of the world. The API decides which ones are offered."""
     tags_noun: str
 
     def place_of(self, region: str) -> str:

@@ -19,7 +19,7 @@ STEPS = {
     "build": "Build",
     "service": "First query",
 }
-"""Their titles, by the last part of their path."""
+"""The titles of the steps, by the last part of their path."""
 ORDER = tuple(STEPS)
 STEP_OF_FIELD = {
     **dict.fromkeys(("displayName", "accountId", "tenantId", "regionId", "tags"), "account"),
@@ -30,7 +30,7 @@ OTHER_PLACES = "Other regions"
 
 
 def problems_in(draft: Draft, step: str) -> str:
-    """As the API words a refusal."""
+    """Returns the step's problems in the format of the API's refusals."""
     return "; ".join(
         f"{each['field']}: {each['message']}"
         for each in draft["problems"]
@@ -39,14 +39,14 @@ def problems_in(draft: Draft, step: str) -> str:
 
 
 def furthest_step(draft: Draft) -> str:
-    """The last one that may be opened."""
+    """Returns the last step that may be opened."""
     passed = draft.get("lastCheck", {}).get("passed")
     unfinished = (step for step in ORDER if problems_in(draft, step))
     return next(unfinished, "review" if passed else "check")
 
 
 def step_to_resume(draft: Draft) -> str:
-    """Before the first check, the access is what people wait for."""
+    """Before the first check, people are usually still waiting for the access to be created."""
     step = furthest_step(draft)
     return "access" if step == "check" and "lastCheck" not in draft else step
 
@@ -56,7 +56,7 @@ def neighbour(step: str, distance: int) -> str:
 
 
 def changes_of(step: str, form: Form, zones: Sequence[str], wizard: Wizard) -> dict[str, Any]:
-    """What a step's form says about the draft. Both kinds of network are kept."""
+    """Returns the draft's changes from a step's form. Both kinds of network are kept."""
     if step == "network":
         changes: dict[str, Any] = {
             "network": form.get("network"),

@@ -78,7 +78,7 @@ class Infrastructure(Table):
     """JSON object with variables for Pulumi and the cloud's SDK."""
     stack_file: Mapped[str] = mapped_column(default="")
     applied_stack_file: Mapped[str | None]
-    """As it was in the last update that succeeded, if that is known."""
+    """The stack file of the last successful update, if it is known."""
     request: Mapped[dict[str, Any]] = mapped_column(default=dict)
     """The choices made when it was created, as the API received them."""
     created_at: Mapped[datetime] = mapped_column(default=now)
@@ -95,9 +95,9 @@ class InfrastructureDraft(Table):
         ForeignKey(ORGANIZATION, ondelete="CASCADE"), index=True
     )
     choices: Mapped[dict[str, Any]] = mapped_column(default=dict)
-    """By their names in the API. They may be incomplete or invalid."""
+    """The choices by their names in the API. They may be incomplete or invalid."""
     last_check: Mapped[dict[str, Any]] = mapped_column(default=dict)
-    """Of the account, with these choices. Empty if there was none."""
+    """The last check of the account with these choices. Empty if there was none."""
     created_by: Mapped[str]
     created_at: Mapped[datetime] = mapped_column(default=now)
     updated_at: Mapped[datetime] = mapped_column(default=now)
@@ -140,7 +140,7 @@ class Run(Table):
 
 
 class KnownCluster(Table):
-    """Warehouses, services and backups as last seen, for while the cluster cannot be reached."""
+    """Warehouses, services and backups as last seen, used while the cluster is unreachable."""
 
     __tablename__ = "known_clusters"
 

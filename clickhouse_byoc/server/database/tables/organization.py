@@ -16,7 +16,7 @@ ORGANIZATION = "organizations.id"
 
 
 class ActorKind(StrEnum):
-    """As the API names them in activities."""
+    """The kinds of actor, with the names that the API uses in activities."""
 
     USER = "user"
     KEY = "api"
@@ -37,10 +37,10 @@ class Person(Table):
 
     id: Mapped[uuid.UUID] = mapped_column(primary_key=True, default=uuid.uuid4)
     email: Mapped[str] = mapped_column(unique=True)
-    """In lower case."""
+    """The address is stored in lower case."""
     name: Mapped[str]
     password_hash: Mapped[str | None]
-    """None: signs in with OpenID Connect only."""
+    """None if the person signs in with OpenID Connect only."""
     subject: Mapped[str | None] = mapped_column(unique=True)
     """Issuer and subject of OpenID Connect, once known."""
     created_at: Mapped[datetime] = mapped_column(default=now)
@@ -88,7 +88,7 @@ class Key(Table):
     created_at: Mapped[datetime] = mapped_column(default=now)
     expire_at: Mapped[datetime | None]
     used_at: Mapped[datetime | None]
-    """To the minute."""
+    """The time of the last use, to the minute."""
     addresses: Mapped[list[Any] | None]
     """Rows of source and description. None allows every address; an empty list allows none."""
 

@@ -22,4 +22,4 @@ class QueryEndpoint(Table):
     roles: Mapped[list[str]]
     key_ids: Mapped[list[str]]
     allowed_origins: Mapped[str] = mapped_column(default="")
-    """Separated by commas; * allows every origin."""
+    """A comma-separated list; * allows every origin."""

@@ -12,7 +12,7 @@ from clickhouse_byoc.server.database.tables.base import Table, now
 
 
 class SavedQuery(Table):
-    """It is deleted when its owner leaves the organization."""
+    """A saved query, which is deleted when its owner leaves the organization."""
 
     __tablename__ = "saved_queries"
     __table_args__ = (

@@ -25,7 +25,7 @@ class UsageHour(Table):
     covered_s: Mapped[int]
     """How much of the hour was measured."""
     record: Mapped[dict[str, Any]]
-    """As the usage scraper writes it."""
+    """The record as the usage scraper writes it."""
 
 
 class DailyCost(Table):
@@ -44,9 +44,9 @@ class DailyCost(Table):
     service_id: Mapped[uuid.UUID | None]
     name: Mapped[str]
     tags: Mapped[dict[str, Any]]
-    """Those of the service, or of the warehouse's primary."""
+    """The tags of the service, or of the warehouse's primary."""
     metrics: Mapped[dict[str, Any]]
-    """By the names of the API."""
+    """The parts of the cost, by their names in the API."""
     fee: Mapped[float]
     """The operator's part of the total."""
     total: Mapped[float]

@@ -37,18 +37,18 @@ class RunListener(Listener):
         self.begin(PREPARATION)
 
     def begin(self, step: str, message: str = "") -> None:
-        """A step outside the engine. The one before it is done."""
+        """Begins a step outside the engine, and marks the previous one as done."""
         self._set(self._step, Status.READY)
         self._step = step
         self._set(step, Status.IN_PROGRESS, message)
 
     def restart(self) -> None:
-        """Forgets the stages of an attempt that another one follows."""
+        """Forgets the stages of an attempt before the next one starts."""
         self._known.clear()
         self.begin(PREPARATION)
 
     def end(self, message: str = "", stages: tuple[Stage, ...] = ()) -> None:
-        """The last step is done."""
+        """Marks the last step as done."""
         self._set(self._step, Status.READY, message, stages)
 
     def succeed(self) -> None:

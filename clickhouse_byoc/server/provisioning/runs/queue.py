@@ -80,7 +80,7 @@ def open_runs(session: Session, infrastructure_id: UUID) -> list[Run]:
 
 
 def newest_run(session: Session, infrastructure_id: UUID) -> Run | None:
-    """The running one, if any. Otherwise the one that was requested last."""
+    """Returns the run in progress, or else the one that was requested last."""
     runs = session.scalars(
         select(Run)
         .where(Run.infrastructure_id == infrastructure_id)
@@ -145,7 +145,7 @@ def lease_conditions(hold: Lease) -> tuple[Any, ...]:
 
 
 def requeue(database: Database, hold: Lease) -> None:
-    """The worker has to stop. Another one continues."""
+    """Puts the run back into the queue when its worker has to stop. Another worker continues."""
     with database.write() as session:
         run = session.scalar(select(Run).where(*lease_conditions(hold)).with_for_update())
         if run is not None:
