@@ -44,8 +44,10 @@ class ActiveAlert:
 
 
 def active_alerts(prometheus: Prometheus) -> list[ActiveAlert]:
-    """Critical ones first, with the texts of the deployment's own rules. Raises UnreachableError
-    unless the alert that always fires shows that rules are evaluated."""
+    """Returns the alerts, critical ones first, with the texts of the deployment's own rules.
+
+    Raises UnreachableError unless the alert that always fires shows that rules are evaluated.
+    """
     firing = [each for each in prometheus.alerts() if each["state"] == "firing"]
     if all(each["labels"]["alertname"] != ALWAYS_FIRING for each in firing):
         raise UnreachableError(
@@ -67,7 +69,7 @@ def active_alerts(prometheus: Prometheus) -> list[ActiveAlert]:
 
 
 def scope_of(alert: ActiveAlert, service: Service) -> Scope | None:
-    """None if it does not concern the service. Of the platform, only critical alerts do."""
+    """Returns None for an unrelated alert. Platform alerts count only if they are critical."""
     labels = alert.labels
     if labels.get("warehouse", service.warehouse) != service.warehouse:
         return None

@@ -55,7 +55,7 @@ from clickhouse_byoc.warehouses.server.storage_profiles import uses_bucket
 DEFAULT_HOURS, MAX_HOURS = 24, 168
 ZONE_LABEL = "topology.kubernetes.io/zone"
 WITHOUT_NODE = ("Stopped", "Absent", "Pending")
-"""Phases of replicas."""
+"""Replicas in these phases have no node."""
 LEFT_OUT = "Load balancers, traffic to clients, keys, the cloud's logs and taxes are not included."
 SPARE_NODES = (
     "Nodes cost more than the replicas on them. Smaller nodes, or a lower minimum number of them,"
@@ -63,12 +63,12 @@ SPARE_NODES = (
 )
 
 ReadActivity = Callable[[StorageType, int], Mapping[str, Activity]]
-"""For a number of hours. Raises UnreachableError or MetricsError."""
+"""Reads the activity of the given number of hours. Raises UnreachableError or MetricsError."""
 
 
 @dataclass(frozen=True, kw_only=True)
 class Share:
-    """Of a warehouse or a service. Without a name, what they have in common."""
+    """The cost of a warehouse or a service. An empty name stands for their shared costs."""
 
     name: str
     usd: float
@@ -79,9 +79,9 @@ class Bill:
     usd: float
     items: Sequence[Line]
     shares: Sequence[Share]
-    """Of the warehouses of a deployment, or the services of a warehouse; the largest first."""
+    """The costs of a deployment's warehouses, or of a warehouse's services, largest first."""
     savings: Sequence[Saving]
-    """The largest first."""
+    """Possible savings, largest first."""
     hours: float
     """The longest time for which any of its services was observed."""
     prices: str
@@ -106,7 +106,7 @@ def read_bill(
     hours: int = DEFAULT_HOURS,
     namespace: str = NAMESPACE,
 ) -> Bill:
-    """A month at the rate of the last hours. What cannot be read is named in the notes."""
+    """Projects the last hours to a month. The notes name anything that could not be read."""
     if service:
         warehouse = warehouse_name_of(existing_object(cluster, SERVICE, service, namespace))
     elif warehouse:

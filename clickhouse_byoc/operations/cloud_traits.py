@@ -29,29 +29,30 @@ class CloudTraits:
     """Every command loads these, so their functions import what they need when called."""
 
     name: str
-    """Also the prefix of the cloud's resource types."""
+    """The name is also the prefix of the cloud's resource types."""
     region_pattern: str
     key_type: str
     cluster_type: str
     bucket_type: str
     expiries: Callable[[str, Mapping[str, Any]], Iterator[Expiry]]
-    """Finds them in a resource of the state, given its type and inputs."""
+    """Finds the expiry rules in a resource of the state, given its type and inputs."""
     version_suffix: str = ""
     """Names the Kubernetes service, if the API server's version does not."""
     protects_cluster: bool = False
     """Whether the program protects the cluster in the state, as it does keys."""
     bucket_grant_types: frozenset[str] = frozenset()
-    """Access to a bucket for identities that are deleted with the deployment."""
+    """Resource types that give bucket access to identities deleted with the deployment."""
     deletes_full_buckets: bool = False
     """Whether a bucket can be deleted with its objects, so that only `protect` guards it."""
     access_key: str | None = None
     """The key below `byoc:access` that names the identity of the program. With it, a destroy runs
     the program, which chooses the identity that may delete."""
     removal_identities: Callable[[Mapping[str, Any]], Mapping[str, str]] = lambda access: {}
-    """Instead: from `byoc:access`, the identities that recorded providers may have, each with the
-    one that may delete."""
+    """An alternative to `access_key`. Given `byoc:access`, maps each identity that recorded
+    providers may have to the one that may delete.
+    """
     engine_variables: Callable[[Mapping[str, str]], Mapping[str, str]] = lambda environment: {}
-    """What the cloud's plugin needs besides an environment's own variables."""
+    """Returns the extra environment variables that the cloud's plugin needs."""
     storage_error: str = "S3_ERROR"
     """The name of ClickHouse's error for its object storage."""
     audit_log: Callable[[Mapping[str, str]], AuditLog]
@@ -63,9 +64,9 @@ class CloudTraits:
     backup_role_trust: Callable[[Place, str], dict[str, Any]] | None = None
     """These three are None if servers cannot assume roles for their owner's buckets."""
     open_bucket: Callable[[Cluster, str], DataBucket] | None = None
-    """For buckets whose address and keys only the cluster knows."""
+    """Opens a bucket whose address and keys only the cluster knows."""
     limits: Callable[[Cluster], list[str]] = lambda cluster: []
-    """What the deployment cannot promise in a cluster that it has not created."""
+    """Lists the guarantees that do not hold in a cluster that the deployment did not create."""
     advice: tuple[tuple[str, str], ...] = ()
     """Patterns in the engine's errors, and what to do about each."""
     propagation_errors: tuple[str, ...] = ()
@@ -73,9 +74,9 @@ class CloudTraits:
     lingering_errors: tuple[str, ...] = ()
     """Patterns of errors that a deleted resource causes until it is gone everywhere."""
     identity_variable: str = ""
-    """The cloud adds it to the containers of a pod that has an identity; empty if it adds none."""
+    """The variable that the cloud adds to the containers of a pod with an identity, if any."""
     servers_have_identity: bool = True
-    """False if only other containers of a replica have it, and give the server signatures."""
+    """False if only other containers of a replica have the identity, and sign for the server."""
     identity_remedy: str = ""
     """What to check if a replica has no identity, or the bucket refuses it."""
     secret_variables: tuple[str, ...] = ()

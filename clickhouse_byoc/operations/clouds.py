@@ -9,7 +9,7 @@ from clickhouse_byoc.operations.cloud_traits import CloudTraits
 
 CLOUDS: list[CloudTraits] = [import_cloud(cloud, CloudPart.TRAITS).TRAITS for cloud in Cloud]
 DEFAULT: CloudTraits = import_cloud(DEFAULT_CLOUD, CloudPart.TRAITS).TRAITS
-"""For deployments that do not name their cloud."""
+"""Applies to deployments that do not name their cloud."""
 
 
 def cloud_named(name: str) -> CloudTraits:

@@ -43,7 +43,7 @@ UNAUTHORIZED, FORBIDDEN, NOT_FOUND, CONFLICT, INVALID = 401, 403, 404, 409, 422
 ALREADY_EXISTS = "AlreadyExists"
 POLICY_DENIAL = "denied request: "
 NOISE = re.compile("some validation rules were not checked|RFC 1123")
-"""Causes that come with a clearer one."""
+"""Matches causes that always come with a clearer one."""
 FRAMING = re.compile(rf'^(Invalid value: ("(object|array|string|integer)": )?|.* {POLICY_DENIAL})')
 
 
@@ -70,7 +70,7 @@ class Kind:
         return {"apiVersion": self.api_version, "kind": self.name, **document}
 
     def resource(self) -> Resource:
-        """For lightkube. Created once per process: it rejects duplicates in the core group."""
+        """Returns the lightkube class, created once because duplicates in the core group fail."""
         from lightkube.core.resource_registry import resource_registry
         from lightkube.generic_resource import create_global_resource, create_namespaced_resource
 
@@ -123,12 +123,12 @@ class Cluster:
         return Cluster(replace(self.connection, requests=self.connection.new_client()), headers)
 
     def dry_run(self) -> Cluster:
-        """The same cluster, whose API server checks what is created or patched and stores none."""
+        """Returns this cluster in dry-run mode: creates and patches are checked, not stored."""
         return Cluster(replace(self.connection, dry_run=True), self._headers.multi_items())
 
     @cached_property
     def client(self) -> Client:
-        """For programs that want lightkube's typed objects."""
+        """Returns a client for programs that need lightkube's typed objects."""
         return lightkube_client(self.connection, MANAGER, self._headers.multi_items())
 
     @property
@@ -285,7 +285,7 @@ def translate_errors(doing: str) -> Iterator[None]:
 
 
 def status_of(error: httpx.HTTPStatusError) -> Document:
-    """Empty if something else than the API server has answered, such as a proxy."""
+    """Returns an empty status if the response is not from the API server but, say, a proxy."""
     try:
         status = error.response.json()
     except ValueError:
@@ -294,14 +294,14 @@ def status_of(error: httpx.HTTPStatusError) -> Document:
 
 
 def message_of(status: Document) -> str:
-    """One line per invalid field, if the API server lists them."""
+    """Returns one line per invalid field, if the API server lists them."""
     causes = (status.get("details") or {}).get("causes") or ()
     lines = [plain_cause(each.get("field") or NO_FIELD, each.get("message", "")) for each in causes]
     return "\n  ".join(filterfalse(NOISE.search, lines)) or str(status.get("message", ""))
 
 
 def plain_cause(field: str, message: str) -> str:
-    """Without the API server's wording around our own rules."""
+    """Strips the wording that the API server adds around the messages of our own rules."""
     text = FRAMING.sub("", message).replace(f"{field} in body ", "")
     name = "" if field in (NO_FIELD, "spec") else field.removeprefix("spec.")
     return f"{name}: {text}" if name else text

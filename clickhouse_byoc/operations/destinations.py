@@ -11,7 +11,7 @@ from clickhouse_byoc.operations.facts import find_facts
 
 
 def find_destinations(cluster: Cluster) -> tuple[Destination, ...]:
-    """As of the last `byoc up`."""
+    """Returns the allowed destinations as of the last `byoc up`."""
     return destinations_from(find_facts(cluster))
 
 

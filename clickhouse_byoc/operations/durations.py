@@ -4,7 +4,7 @@ from __future__ import annotations
 
 
 def duration(seconds: float) -> str:
-    """For example, 0.4 s, 12 s or 3 min 05 s."""
+    """Formats a duration, such as 0.4 s, 12 s or 3 min 05 s."""
     if seconds < 10:
         return f"{seconds:.1f} s"
     if seconds < 60:

@@ -5,5 +5,4 @@ from clickhouse_byoc.operations.cluster import CONFIG_MAP, Cluster
 
 
 def find_facts(cluster: Cluster) -> dict[str, str]:
-    """Empty if there is none."""
     return (cluster.find(CONFIG_MAP, FACTS, SYSTEM_NAMESPACE) or {}).get("data") or {}

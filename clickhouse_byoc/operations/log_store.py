@@ -34,14 +34,14 @@ FORMAT JSONEachRow
 
 
 def find_log_store(cluster: Cluster, namespace: str) -> ServiceView | None:
-    """None if the deployment does not collect logs."""
+    """Returns None if the deployment does not collect logs."""
     return Services(cluster=cluster, namespace=namespace).find(LOG_STORE)
 
 
 def stored_lines(
     cluster: Cluster, store: ServiceView, view: ServiceView, query: LogQuery
 ) -> list[LogLine]:
-    """Sorted by time, from all current and former replicas of the service."""
+    """Returns the lines of all current and former replicas of the service, sorted by time."""
     console = find_console(cluster, store, ConsoleRole.READ_ONLY)
     return lines_from(console, cluster, parameters_of(view, query))
 

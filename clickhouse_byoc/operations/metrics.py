@@ -20,7 +20,7 @@ QUERIER, QUERIER_PORT = "thanos-query", MONITORING_PORTS["thanos-query"]
 
 
 def connect_prometheus(cluster: Cluster) -> Prometheus:
-    """Through the API server to the pods, or directly if they run on this machine."""
+    """Connects to the pods through the API server, or directly if they run on this machine."""
     pod = pod_with(cluster, PROMETHEUS, container=PROMETHEUS)
     if pod is None:
         raise UnreachableError(

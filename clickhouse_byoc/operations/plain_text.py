@@ -1,7 +1,7 @@
 """Names, descriptions and reasons are one line of text.
 
 They are shown in tables, forms and terminals, where a control character would break the layout or
-hide what stands before it.
+hide the text before it.
 """
 
 from __future__ import annotations

@@ -37,20 +37,20 @@ class LogQuery:
 @dataclass(frozen=True, kw_only=True)
 class LogLine:
     time: str
-    """In UTC with nine decimals, so that texts sort by time."""
+    """The time in UTC with nine decimals, so that the strings sort chronologically."""
     replica: str
     text: str
 
     @property
     def level(self) -> str:
-        """Empty if the line has no level."""
+        """Returns "" if the line has no level."""
         found = re.search(NAMED_LEVEL, self.text)
         level = found[1].lower() if found else ""
         return SHORT.get(level, level)
 
 
 def pods_of(cluster: Cluster, view: ServiceView) -> dict[str, Document]:
-    """Keyed by replica id."""
+    """Returns the pods by replica id."""
     labels = {SERVICE_LABEL: view.name, WAREHOUSE_LABEL: view.warehouse}
     pods = cluster.list(POD, view.namespace, labels=labels)
     return {pod["metadata"]["labels"].get(REPLICA_LABEL, UNKNOWN): pod for pod in pods}
@@ -62,7 +62,7 @@ def container_of(pod: Document) -> str:
 
 
 def kept_lines(cluster: Cluster, pods: Mapping[str, Document], query: LogQuery) -> list[LogLine]:
-    """Sorted by time. Lines of deleted pods and rotated log files are not available."""
+    """Returns lines sorted by time. Those of deleted pods and rotated files are unavailable."""
     streams = [timed_lines(cluster, rid, pod, query) for rid, pod in pods.items()]
     found = merge(*streams, key=lambda line: line.time)
     return list(deque(found, maxlen=query.most))

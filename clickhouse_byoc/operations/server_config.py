@@ -50,7 +50,7 @@ NO_SERVICE = Layer(owner="a service", config=ServerConfig())
 
 @dataclass(frozen=True, kw_only=True)
 class ConfigChange:
-    """Whatever it does not name stays as it is."""
+    """A change of the configuration. Anything that it does not name stays as it is."""
 
     values: Mapping[Group, Mapping[str, str]] = field(default_factory=dict)
     files: Files = field(default_factory=dict, repr=False)
@@ -58,7 +58,7 @@ class ConfigChange:
     unset: Collection[str] = ()
     """Names of settings, macros and files."""
     clear: bool = False
-    """Start from nothing."""
+    """Whether to start from an empty configuration."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -114,7 +114,7 @@ class ServerConfigs:
         self.cluster.patch(self.kind, name, self.namespace, {"spec": {"serverConfig": section}})
 
     def services(self, name: str) -> list[Service]:
-        """Those that use the configuration, the primary first."""
+        """Returns the services that use the configuration, the primary first."""
         if self.kind is SERVICE:
             return [self.service(name)]
         found = self.cluster.list(SERVICE, self.namespace)
@@ -124,8 +124,10 @@ class ServerConfigs:
     def wait(
         self, service: str, timeout: timedelta | None, progress: Progress = no_progress
     ) -> ServiceView:
-        """Until the service runs with its configuration, or is found asleep or stopped. Raises
-        OperationError if new replicas fail."""
+        """Waits until the service runs with its configuration, or is asleep or stopped.
+
+        Raises OperationError if new replicas fail.
+        """
 
         def has_ended(view: ServiceView | None) -> bool:
             resting = view is not None and view.phase in RESTING
@@ -221,7 +223,7 @@ def changed_layer(start: Layer, change: ConfigChange, own_secret: str) -> Layer:
 
 
 def merge_patch(before: Mapping[str, object], after: Mapping[str, object]) -> Document:
-    """Only the differences, so that a change of other names at the same time is kept."""
+    """Returns only the differences, so that concurrent changes of other names are kept."""
     patch: Document = dict.fromkeys(before.keys() - after.keys())
     for name, value in after.items():
         old = before.get(name)

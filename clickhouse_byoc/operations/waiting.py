@@ -23,7 +23,7 @@ Progress = Callable[[str, float], None]
 
 
 def no_progress(state: str, spent_s: float) -> None:
-    """For callers that do not show progress."""
+    """Ignores the progress, for callers that do not show it."""
 
 
 def wait_until(

@@ -45,7 +45,7 @@ class AccessRequests:
     cluster: Cluster
 
     def all(self) -> list[AccessRequestView]:
-        """Newest first."""
+        """Returns the requests, newest first."""
         found = [
             access_request_view(each)
             for each in self.cluster.list(ACCESS_REQUEST, SYSTEM_NAMESPACE)
@@ -72,7 +72,7 @@ class AccessRequests:
         service: str | None = None,
         name: str | None = None,
     ) -> AccessRequestView:
-        """Without a service, the access is to the infrastructure."""
+        """Requests access to a service, or to the infrastructure if none is given."""
         check_request(scopes, duration, service)
         refuse_control_characters(reason=reason)
         name = name or f"{service or 'infrastructure'}-{datetime.now(UTC):%Y%m%d-%H%M%S}"
@@ -154,7 +154,7 @@ class AccessRequests:
     def set_policy(
         self, mode: Mode, start: datetime | None = None, duration: timedelta | None = None
     ) -> AccessPolicyView:
-        """`start` and `duration` only with `Mode.WINDOW`; the window starts now by default."""
+        """`start` and `duration` apply only to `Mode.WINDOW`. The window starts now by default."""
         if (mode is Mode.WINDOW) != (duration is not None) or (start and mode is not Mode.WINDOW):
             raise InvalidRequestError(
                 "A window requires a duration. Other modes take no start or duration."
@@ -181,7 +181,7 @@ class AccessRequests:
         timeout: timedelta,
         progress: Progress = no_progress,
     ) -> AccessRequestView:
-        """Until the request has reached one of the phases, or is over."""
+        """Waits until the request reaches one of `phases` or a final phase."""
         view = wait_until(
             self.cluster,
             ACCESS_REQUEST,

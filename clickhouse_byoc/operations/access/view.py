@@ -22,7 +22,7 @@ class AccessRequestView:
     name: str
     requester: str
     service: str
-    """Empty for the infrastructure."""
+    """Empty if the request is for the infrastructure."""
     scopes: tuple[str, ...]
     reason: str
     duration_seconds: int
@@ -54,9 +54,9 @@ class AccessPolicyView:
 @dataclass(frozen=True, kw_only=True)
 class SqlCredentials:
     host: str
-    """Inside the cluster."""
+    """The host name inside the cluster."""
     tailnet_host: str | None = None
-    """Through the Tailscale router, if the deployment has one."""
+    """The host to use through the Tailscale router, if the deployment has one."""
     user: str
     password: str = field(repr=False)
 

@@ -32,7 +32,7 @@ class Place:
 
 
 def place_of(resource: Mapping[str, Any]) -> Place | None:
-    """None if the resource is not in AWS or not in the state."""
+    """Returns None if the resource is not in AWS or not in the state."""
     from clickhouse_byoc.contract.moments import optional_moment
 
     type_, id_ = str(resource.get("type", "")), resource.get("id")
@@ -137,7 +137,7 @@ def actor(event: Event, detail: Mapping[str, Any]) -> str:
 
 
 def trails_in(environment: Environment) -> ClientIn:
-    """Clients with the credentials and settings of an environment, which may name the region."""
+    """Returns a client factory that uses an environment's credentials, settings and region."""
     retries = {"mode": "adaptive", "max_attempts": 6}
     client = clients(None, environment, retries=retries)
     return lambda region: client(f"cloudtrail@{region}")

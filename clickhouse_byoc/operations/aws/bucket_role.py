@@ -27,7 +27,7 @@ def bucket_role(place: Place, warehouse: Warehouse, request: RoleRequest) -> Buc
     """The external ID is the warehouse's UID, which a later warehouse of the same name lacks."""
     check_request(request)
     scope = scope_of(place)
-    # The warehouse comes first, so that a name that is cut still differs from the others.
+    # The warehouse comes first, so that a truncated name still differs from the others.
     ending = request.name or f"{warehouse.name}-{place.name}"[:MAX_NAME_LENGTH]
     name = f"{own_buckets.ROLE_PREFIX}{ending}"
     arn = f"arn:{scope.partition}:iam::{request.account or place.account}:role/{name}"

@@ -1,4 +1,4 @@
-"""AWS for operations."""
+"""The AWS-specific traits of operations."""
 
 from __future__ import annotations
 

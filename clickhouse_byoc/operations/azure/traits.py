@@ -1,4 +1,4 @@
-"""Azure for operations."""
+"""The Azure-specific traits of operations."""
 
 from __future__ import annotations
 

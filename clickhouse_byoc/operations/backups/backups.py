@@ -49,7 +49,7 @@ class Source:
     backup: str | None = None
     warehouse: str | None = None
     at: datetime | None = None
-    """With `warehouse`: use the newest backup started at or before this time."""
+    """Selects the newest backup of `warehouse` that started at or before this time."""
     drill: bool = False
 
     def __post_init__(self) -> None:
@@ -60,7 +60,7 @@ class Source:
             )
 
     def section(self) -> dict[str, Any]:
-        """As spec.restoreFrom of the new warehouse."""
+        """Returns the `spec.restoreFrom` section of the new warehouse."""
         drill = {"drill": True} if self.drill else {}
         if self.backup:
             return {"backup": self.backup, **drill}
@@ -74,7 +74,7 @@ class Backups:
     namespace: str = NAMESPACE
 
     def all(self, warehouse: str | None = None) -> list[BackupView]:
-        """Newest first."""
+        """Returns the backups, newest first."""
         found = parse_readable(backup_view, self.cluster.list(BACKUP, self.namespace))
         return sorted(
             (each for each in found if warehouse in (None, each.warehouse)),
@@ -127,7 +127,7 @@ class Backups:
         return self.create_restored(source, warehouse, service, spec, self.primary_of(origin))
 
     def primary_of(self, warehouse: str) -> Document:
-        """Its spec, or the smallest one if it no longer exists."""
+        """Returns the primary's spec, or the smallest spec if the primary no longer exists."""
         services = self.cluster.list(SERVICE, self.namespace)
         found = (stored_spec(each) for each in services if is_primary(each, warehouse))
         return next(found, MIN_SERVICE_SPEC)
@@ -204,7 +204,7 @@ class Backups:
         return view
 
     def request_activation(self, warehouse: str) -> str:
-        """Returns the token with which the controller answers."""
+        """Returns the token that the controller answers with."""
         change = request(ACTIVATE)
         self.cluster.patch(WAREHOUSE, warehouse, self.namespace, change)
         return str(change["metadata"]["annotations"][ACTIVATE])
@@ -242,7 +242,7 @@ class Backups:
                 continue
 
     def spec_of(self, warehouse: str) -> Document:
-        """Empty if the warehouse no longer exists."""
+        """Returns an empty spec if the warehouse no longer exists."""
         return stored_spec(self.cluster.find(WAREHOUSE, warehouse, self.namespace) or {})
 
     def wait(self, name: str, timeout: timedelta, progress: Progress = no_progress) -> BackupView:
@@ -287,7 +287,7 @@ class Backups:
         return require_existing(view, WAREHOUSE, warehouse)
 
     def wait_for_service(self, name: str, timeout: timedelta) -> None:
-        """Its phase follows the end of the restore a moment later."""
+        """Waits until the service leaves `Creating`, shortly after the restore ends."""
         wait_until(
             self.cluster,
             SERVICE,

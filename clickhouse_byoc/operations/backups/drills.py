@@ -1,4 +1,4 @@
-"""Drills for which nobody waits, and the result of the last drill of a warehouse.
+"""Unattended drills, and the result of the last drill of a warehouse.
 
 All state is in the cluster, so any process can finish a drill that another one has started.
 """
@@ -65,7 +65,7 @@ class Drills:
         return cluster.get(WAREHOUSE, name, namespace)
 
     def finish(self, name: str, now: datetime) -> None:
-        """If the drill has ended: records the result, then deletes the copy. Can be repeated."""
+        """Records the result of a drill that has ended, then deletes the copy. Safe to repeat."""
         found = self.backups.cluster.find(WAREHOUSE, name, self.backups.namespace)
         if found is not None and is_due(found, now):
             self.record(origin_of(found), name, now)
@@ -94,7 +94,7 @@ def drill_name(origin: ReadOnlyDocument) -> str:
 
 
 def origin_of(warehouse: ReadOnlyDocument) -> str:
-    """Empty unless it is the copy of a drill for which nobody waits."""
+    """Returns the original of an unattended drill's copy, or "" for any other warehouse."""
     origin: str = (warehouse["metadata"].get("annotations") or {}).get(DRILL_OF, "")
     return origin if origin and restore_view(warehouse).drill else ""
 
@@ -140,7 +140,7 @@ def drill_from(copy: ReadOnlyDocument, now: datetime) -> Drill:
 
 
 def last_drill(origin: ReadOnlyDocument) -> Drill | None:
-    """None also if the note cannot be read, because anybody can edit an annotation."""
+    """Returns None if the annotation is missing or invalid, since anybody can edit it."""
     try:
         noted = (origin["metadata"].get("annotations") or {}).get(LAST_DRILL, "")
         return Drill.model_validate_json(noted)

@@ -27,7 +27,7 @@ from clickhouse_byoc.warehouses.backups.external_id import (
 class RoleTrust:
     policy: Document = field(repr=False)
     outdated_services: tuple[str, ...]
-    """They have replicas that assume the role without the external ID."""
+    """Services with replicas that assume the role without the external ID."""
 
 
 def role_trust(cluster: Cluster, namespace: str, role_arn: str) -> RoleTrust:

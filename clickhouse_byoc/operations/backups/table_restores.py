@@ -103,7 +103,7 @@ class TableRestores:
         backup: str | None = None,
         at: datetime | None = None,
     ) -> TableRestore:
-        """Without `backup`, it uses the newest one, or the newest that started by `at`."""
+        """Uses `backup` if given, else the newest backup, or the newest that started by `at`."""
         cluster, namespace = self.backups.cluster, self.backups.namespace
         selection.request("")
         if backup and at:
@@ -145,7 +145,7 @@ class TableRestores:
         return current_table_restore(existing_object(cluster, WAREHOUSE, warehouse, namespace))
 
     def cancel(self, warehouse: str) -> TableRestore:
-        """A restore whose tables are already getting their names is finished all the same."""
+        """A restore that is already renaming its tables finishes anyway."""
         found = self.current(warehouse)
         if found is None or found.ended:
             raise OperationError(f"Nothing is being restored into {warehouse}.")

@@ -139,7 +139,7 @@ def restore_view(document: ReadOnlyDocument) -> RestoreView:
 
 
 def format_bytes(count: int) -> str:
-    """For example, 7 B, 1.5 KiB or 23.4 GiB."""
+    """Formats a size, such as 7 B, 1.5 KiB or 23.4 GiB."""
     size = float(count)
     for unit in UNITS:
         if size < 1024 or unit == UNITS[-1]:

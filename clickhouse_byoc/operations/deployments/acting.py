@@ -15,7 +15,7 @@ class Acting(StrEnum):
 
 
 class EngineSetup(Protocol):
-    """What a cloud needs of a deployment to make its engine act in a role."""
+    """The parts of a deployment that a cloud needs to make the engine assume a role."""
 
     @property
     def stack_file(self) -> Path: ...

@@ -44,7 +44,7 @@ class WorkloadView:
     ready: int
     wanted: int
     reason: str = ""
-    """Why it is not ready, according to its pods."""
+    """The reason why the workload is not ready, according to its pods."""
     images: tuple[str, ...] = ()
 
     @property
@@ -64,7 +64,7 @@ class ClusterState:
     warehouses: tuple[WarehouseView, ...] | None = None
     services: tuple[ServiceView, ...] | None = None
     limits: tuple[str, ...] | None = None
-    """What the deployment cannot promise in a cluster that it has not created."""
+    """Guarantees that do not hold in a cluster that the deployment did not create."""
 
     def support_warnings(self, cloud: CloudTraits) -> list[str]:
         from clickhouse_byoc.infra.end_of_support.running import warnings
@@ -97,7 +97,7 @@ def read_cluster(cluster: Cluster, cloud: CloudTraits | None = None) -> ClusterS
 
 
 def read_or_none(read: Any) -> Any:
-    """None if reading fails, because a permission or the resource type is missing."""
+    """Returns None if reading fails because a permission or the resource type is missing."""
     try:
         return tuple(read())
     except OperationError:
@@ -191,7 +191,7 @@ def pod_reason(pod: ReadOnlyDocument) -> str:
         waiting = (container.get("state") or {}).get("waiting")
         if waiting:
             reason = waiting.get("reason", "waiting")
-            # What a container that is not created yet waits for, if that is known.
+            # The message says what a container that is still being created is waiting for.
             told = waiting.get("message") if reason == "ContainerCreating" else None
             return f"{container['name']}: {told or reason}"
     for condition in status.get("conditions") or ():

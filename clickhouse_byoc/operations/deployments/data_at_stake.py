@@ -29,9 +29,9 @@ class AtStake:
     guarded: tuple[str, ...] = ()
     """Buckets that stay in the account."""
     expiries: tuple[Expiry, ...] = ()
-    """The rules with which those go on deleting their objects."""
+    """The lifecycle rules that keep deleting objects in the guarded buckets."""
     backups: Mapping[str, LastBackup] | None = None
-    """The last backup of each warehouse that has one; None if the cluster did not say."""
+    """The last backup of each warehouse that has one; None if the cluster did not respond."""
 
     @property
     def is_anything(self) -> bool:

@@ -54,7 +54,7 @@ class Deployment:
         return self.engine.environment
 
     def set_variable(self, name: str, value: str) -> None:
-        """For every run of the engine on this stack."""
+        """Sets an environment variable for every run of the engine on this stack."""
         workspace = self.stack.workspace
         workspace.env_vars = {**workspace.env_vars, name: value}
 
@@ -157,8 +157,10 @@ def no_cluster(stack: str) -> OperationError:
 def kubeconfig_of(
     project: Path, stack: str, environment: Mapping[str, str], state: Mapping[str, Any]
 ) -> str | None:
-    """None until the first update has finished. Decrypts the output only if the state has no
-    plain copy, as after an update by an earlier release."""
+    """Returns None until the first update has finished.
+
+    Decrypts the output only if the state has no plain copy, as after an earlier release's update.
+    """
     from clickhouse_byoc.operations.deployments.deployment_state import outputs_of, plain_kubeconfig
 
     if own := component_state(stack, state, environment):
@@ -206,7 +208,7 @@ def translate_errors(stack: str = "") -> Iterator[None]:
 
 
 def operation_error(error: Exception, stack: str) -> OperationError | None:
-    """None if the error does not come from the Automation API."""
+    """Returns None if the error does not come from the Automation API."""
     from pulumi.automation import CommandError, InvalidVersionError, StackNotFoundError
 
     match error:

@@ -76,7 +76,7 @@ def plain_kubeconfig(deployment: ReadOnlyDocument) -> str | None:
 
 
 def provider_kubeconfig(deployment: ReadOnlyDocument) -> str | None:
-    """With which the program itself reaches the cluster. There before the outputs are."""
+    """Returns the kubeconfig that the program itself uses, which exists before the outputs do."""
     for each in deployment.get("resources") or ():
         if each["type"] == KUBERNETES_PROVIDER:
             found = plain((each.get("inputs") or {}).get("kubeconfig"))

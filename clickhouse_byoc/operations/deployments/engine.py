@@ -43,7 +43,7 @@ class Engine(PulumiCommand):
         self.environment = {**dict(added), **environment}
         self.command = "pulumi"
         self.excluded_from_destroy: Sequence[str] = ()
-        """URNs. The Automation API lacks this option of the CLI."""
+        """URNs to exclude. The Automation API lacks this option of the CLI."""
         self._process: subprocess.Popen[bytes] | None = None
         self._interrupted = False
         self.version = check_version(version_of(self.command, environment), environment)

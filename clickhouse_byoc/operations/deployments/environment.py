@@ -26,7 +26,7 @@ def read_environment(file: Path) -> dict[str, str]:
 
 
 def with_variables(variables: Mapping[str, str], env: Mapping[str, str]) -> dict[str, str]:
-    """`env` with the variables set and the folders of PATH_PREFIX first in PATH."""
+    """Returns `env` with the variables set and the folders of PATH_PREFIX first in PATH."""
     prefix = [part for part in variables.get(PATH_PREFIX, "").split(":") if part]
     rest = [part for part in env.get("PATH", "").split(":") if part and part not in prefix]
     values = {name: value for name, value in variables.items() if name != PATH_PREFIX}

@@ -152,7 +152,7 @@ def operation(metadata: StepEventMetadata) -> str:
 def diagnostic_of(
     severity: str, message: str, *, urn: str | None, status: bool = False
 ) -> Diagnostic | None:
-    """None for noise and for debug messages, which contain whole properties, including secrets."""
+    """Drops noise, and debug messages because they contain whole properties, including secrets."""
     text = ANSI.sub("", message).strip()
     if severity == "debug" or not text or NOISE.match(text):
         return None

@@ -14,7 +14,7 @@ FILE_SCHEME = "file://"
 
 
 def folder(env: Mapping[str, str]) -> Path | None:
-    """None for other backends."""
+    """Returns the folder of a file backend, or None for other backends."""
     backend = env.get("PULUMI_BACKEND_URL", "")
     if not backend.startswith(FILE_SCHEME):
         return None

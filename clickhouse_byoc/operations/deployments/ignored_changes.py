@@ -32,12 +32,12 @@ def ignored_paths(resources: Iterable[ReadOnlyDocument]) -> Ignored:
 
 
 def all_ignored(paths: Sequence[str], ignored: Sequence[str]) -> bool:
-    """False if the changed paths are unknown."""
+    """Returns False if the changed paths are unknown."""
     return bool(paths) and all(any(within(path, one) for one in ignored) for path in paths)
 
 
 def within(path: str, outer: str) -> bool:
-    """True if `path` is `outer` or part of it."""
+    """Returns whether `path` is `outer` or part of it."""
     inside, around = segments(path), segments(outer)
     return len(inside) >= len(around) and all(
         wanted in (ANY, found) for found, wanted in zip(inside, around, strict=False)

@@ -14,7 +14,7 @@ GRANTS = frozenset(type_ for cloud in CLOUDS for type_ in cloud.bucket_grant_typ
 
 
 def retained_urns(resources: Iterable[Resource]) -> frozenset[str]:
-    """URNs. Empty if no bucket is guarded."""
+    """Returns no URNs if no bucket is guarded."""
     held = {str(each["urn"]): each for each in resources if not each.get("delete")}
     guarded = {
         urn for urn, each in held.items() if each["type"] in BUCKETS and not is_disposable(each)
@@ -23,7 +23,7 @@ def retained_urns(resources: Iterable[Resource]) -> frozenset[str]:
 
 
 def settings_of(buckets: set[str], held: Mapping[str, Resource]) -> Iterator[str]:
-    """Policies, encryption and lifecycle. Without them, the data would be less protected."""
+    """Yields the policy, encryption and lifecycle resources that keep the data protected."""
     services = {service_of(held[urn]) for urn in buckets}
     for urn, each in held.items():
         is_setting = service_of(each) in services and each["type"] not in GRANTS
@@ -32,7 +32,7 @@ def settings_of(buckets: set[str], held: Mapping[str, Resource]) -> Iterator[str
 
 
 def service_of(resource: Resource) -> str:
-    """aws:s3 for aws:s3/bucketPolicy:BucketPolicy."""
+    """Returns aws:s3 for aws:s3/bucketPolicy:BucketPolicy."""
     return str(resource["type"]).partition("/")[0]
 
 

@@ -17,7 +17,7 @@ from clickhouse_byoc.warehouses.backups.chain import bases
 class LastBackup:
     started_at: datetime
     oldest_object_at: datetime
-    """When the full backup began that it builds on. A bucket deletes those objects first."""
+    """The start time of the full backup that it builds on. A bucket deletes those objects first."""
     is_complete: bool
     bucket: str
     prefix: str

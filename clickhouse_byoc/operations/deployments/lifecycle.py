@@ -53,15 +53,17 @@ def use_role(deployment: Deployment, acting: Acting) -> None:
 def preview(
     deployment: Deployment, options: Options = DEFAULTS, listener: Listener = SILENT
 ) -> Outcome:
-    """What `up` would do. Changes nothing."""
+    """Shows what `up` would do, without changing anything."""
     return run_or_raise(operation.PREVIEW, deployment, options, listener)
 
 
 def prepare(
     deployment: Deployment, options: Options = DEFAULTS, listener: Listener = SILENT
 ) -> None:
-    """After an interrupted or failed deployment, records resources that it created. Run it before
-    the preview whose plan a person approves; `up` alone would create them again."""
+    """Records the resources that an interrupted or failed deployment created.
+
+    Run it before the preview whose plan a person approves; `up` alone would create them again.
+    """
     state = deployment.first_state()
     settled = settle_pending(deployment, listener, state=state)
     if not settled and not is_interrupted(deployment, state):

@@ -40,7 +40,7 @@ class Listener:
         """Called several times a second. `now_s` comes from the monotonic clock."""
 
     def interrupted(self, count: int, running: Sequence[Running]) -> None:
-        """The engine has been interrupted `count` times, the last time with these running."""
+        """Reports the `count`th interrupt of the engine, and the steps that were then running."""
 
     def ended(self, progress: Progress, now_s: float) -> None:
         """Follows every call of `started`, whatever happened in between."""

@@ -39,19 +39,22 @@ def show(file: Path) -> OperatorAccess:
 
 
 def onboarding_template(file: Path, tool: str) -> dict[str, Any]:
-    """What the account's owner creates for the operator, for cloudformation or terraform."""
+    """Returns the CloudFormation or Terraform template that gives the operator access."""
     config = load_valid(file)
     return support_of(config.cloud).onboarding_template(config, tool)
 
 
 def compare(before: str, after: str = "current", cloud: str | None = None) -> Difference:
-    """Each is `current`, a file written by `byoc access show --json`, or a Git revision of this
-    program. Raises InvalidRequestError for anything else. Saved files name their cloud."""
+    """Compares two versions of the operator's permissions.
+
+    Each is `current`, a file written by `byoc access show --json`, or a Git revision of this
+    program. Raises InvalidRequestError for anything else. Saved files name their cloud.
+    """
     return versions.compare(before, after, cloud)
 
 
 def change(file: Path, level: Level, environment: Environment) -> tuple[Step, ...]:
-    """The steps that lead to a level, in order. Changes nothing until these are made.
+    """Returns the steps that lead to a level of access, in order, without running them.
 
     Needs the credentials of the account's owner. Raises InvalidRequestError if they are for another
     account.

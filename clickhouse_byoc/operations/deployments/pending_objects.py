@@ -53,7 +53,7 @@ def cluster_of(deployment: Deployment, pending: Pending) -> Cluster | None:
 
 
 def cluster_of_program(deployment: Deployment) -> Cluster:
-    """Does not need outputs, which a deployment gets when it is complete for the first time."""
+    """Connects without the stack's outputs, which exist only after the first complete update."""
     from clickhouse_byoc.operations.deployments.deployment_state import provider_kubeconfig
     from clickhouse_byoc.operations.kubeconfig import cluster_from_text
 
@@ -64,7 +64,7 @@ def cluster_of_program(deployment: Deployment) -> Cluster:
 
 
 def read(cluster: Cluster, inputs: Mapping[str, Any]) -> Document | None:
-    """None if the object or its kind does not exist."""
+    """Returns None if the object or its kind does not exist."""
     from clickhouse_byoc.operations.cluster import translate_errors
 
     group = str(inputs["apiVersion"])

@@ -16,8 +16,9 @@ class PlanViolation:
     urn: str | None
     """None if the outputs of a component differ, because the engine does not name it."""
     properties: tuple[str, ...]
-    """Up to the first one that has a value. The engine does not escape values, so any later
-    text could be part of one."""
+    """The names up to the first property that has a value. The engine does not escape values, so
+    any later text could be part of one.
+    """
 
     def __str__(self) -> str:
         return f"{DIFFERS} in: {', '.join(self.properties)}."

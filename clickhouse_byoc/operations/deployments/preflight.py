@@ -22,21 +22,21 @@ from clickhouse_byoc.infra.site import Site
 @dataclass(frozen=True, kw_only=True)
 class Check:
     name: str
-    """Unique, and the same in every run."""
+    """The name is unique, and the same in every run."""
     action: str
     """The permission that is needed, or the action that would fail."""
     group: Group
     allowed: bool | None
     """None if it could not be checked."""
     reason: str = ""
-    """What was found, and for a problem what to do."""
+    """The finding and, if it is a problem, the remedy."""
 
 
 @dataclass(frozen=True, kw_only=True)
 class Preflight:
     checks: tuple[Check, ...]
     results: tuple[CheckResult, ...]
-    """The same in more detail, one for each subject."""
+    """The checks in more detail, with one result per subject."""
 
     @property
     def all_passed(self) -> bool:
@@ -73,7 +73,7 @@ def preflight_of(found: Sequence[AccountCheck]) -> Preflight:
 
 
 def checks_in(each: AccountCheck) -> Iterator[Check]:
-    """One check for all results, or one for each permission that they summarize."""
+    """Yields one check for all results, or one for each permission that they summarize."""
     if permissions := [p for result in each.results for p in result.permissions]:
         yield from permission_checks(permissions)
     elif each.results:
@@ -110,7 +110,7 @@ def verdict(results: Sequence[CheckResult]) -> bool | None:
 
 
 def decisive_results(results: Sequence[CheckResult]) -> Sequence[CheckResult]:
-    """Those that decide the verdict."""
+    """Returns the results that decide the verdict."""
     for outcome in (Outcome.PROBLEM, Outcome.UNKNOWN):
         if found := [result for result in results if result.outcome is outcome]:
             return found

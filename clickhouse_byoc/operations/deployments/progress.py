@@ -97,7 +97,7 @@ class Progress:
                 self.maybe_corrupt, self.closed = corrupt, True
 
     def add_deletion(self, resource: Resource, now_s: float) -> None:
-        """For one that the engine had to leave out of its plan, and may report as unchanged."""
+        """Records a deletion that the engine had to omit from its plan and may call unchanged."""
         self._end(resource, Change.DELETE, (), now_s)
 
     def _begin(self, resource: Resource, operation: str, now_s: float) -> None:
@@ -199,6 +199,6 @@ class Progress:
 
     @property
     def failures(self) -> list[Failure]:
-        """Without the empty message that the engine adds to each failure."""
+        """Omits the uninformative message that the engine adds to each failure."""
         telling = [each for each in self._failures if each.message not in EMPTY_WORDS]
         return telling or self._failures

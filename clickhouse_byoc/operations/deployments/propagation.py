@@ -1,4 +1,4 @@
-"""Decides whether a failed operation only came too early for one of its own changes."""
+"""Decides whether an operation failed only because its own changes had not propagated yet."""
 
 from __future__ import annotations
 
@@ -31,8 +31,9 @@ def is_propagating(
     first_failure: datetime,
     now: datetime,
 ) -> bool:
-    """The same errors come from a permission that is missing, so they count only shortly after a
-    change in the cloud, also one of an earlier run."""
+    """A missing permission causes the same errors, so they count only shortly after a change in the
+    cloud, including one made by an earlier run.
+    """
     if not all_match(errors, PATTERNS):
         return False
     changes = (

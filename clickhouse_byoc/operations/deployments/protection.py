@@ -1,4 +1,4 @@
-"""What protects a deployment's keys, buckets and cluster until it is deleted."""
+"""Protects a deployment's keys, buckets and cluster until it is deleted."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ CLUSTERS = frozenset(cloud.cluster_type for cloud in CLOUDS)
 
 
 def protected_keys(resources: Iterable[Resource]) -> frozenset[str]:
-    """URNs. Earlier releases did not protect keys."""
+    """Returns the URNs of the protected keys. Earlier releases did not protect keys."""
     return frozenset(str(r["urn"]) for r in resources if r["type"] in KEYS and r.get("protect"))
 
 
@@ -44,8 +44,11 @@ def unprotect(deployment: Deployment, urns: Collection[str], listener: Listener)
 
 
 def release_buckets(deployment: Deployment, listener: Listener) -> None:
-    """For a cloud where only the state guards them. The program is not run, because it would get
-    no outputs from the resources that a failed or deleted deployment lacks."""
+    """Unprotects the buckets in the state, on a cloud where nothing else guards them.
+
+    The program is not run, because it would get no outputs from the resources that a failed or
+    deleted deployment lacks.
+    """
     settle_pending(deployment, listener, leaving=True)
     refuse_concurrent_engine(deployment, listener)
     state = deployment.decrypted_state()
@@ -60,8 +63,9 @@ def release_buckets(deployment: Deployment, listener: Listener) -> None:
 
 
 def check_cluster(resources: Iterable[Resource]) -> None:
-    """The provider would refuse to delete a protected cluster only after everything in it is
-    gone. It goes by the state, not by the stack file."""
+    """Fails early for a protected cluster, which the provider would refuse to delete only after
+    everything in it is gone. The provider reads the state, not the stack file.
+    """
     for each in resources:
         if each["type"] in CLUSTERS and (each.get("inputs") or {}).get("deletionProtection"):
             raise InvalidRequestError(

@@ -140,8 +140,10 @@ def delete(
     options: Options,
     listener: Listener,
 ) -> Outcome:
-    """Excludes what stays. With the cluster among its targets instead, the engine would close the
-    Kubernetes provider while it looks for dependents, and then fail."""
+    """Excludes the retained resources instead of targeting the others. With the cluster as a
+    target, the engine would close the Kubernetes provider while it looks for dependents, and then
+    fail.
+    """
     if skipped and all(each["urn"] in skipped for each in resources):
         return Outcome(
             operation=wanted,

@@ -21,7 +21,7 @@ ACCESS_ROLES = frozenset(cloud.access_key for cloud in CLOUDS)
 
 
 def use_removal_identity(deployment: Deployment, listener: Listener) -> None:
-    """Records it in the providers and in the kubeconfig. The next `up` undoes that."""
+    """Records the identity in the providers and in the kubeconfig. The next `up` undoes that."""
     access = access_of(stack_config(deployment))
     swaps = {old: new for cloud in CLOUDS for old, new in cloud.removal_identities(access).items()}
     if not swaps:
@@ -52,13 +52,13 @@ def with_program(deployment: Deployment, options: Options) -> Options:
 
 
 def names_access_role(config: Mapping[str, Any]) -> bool:
-    """An encrypted section may name one."""
+    """Assumes that an encrypted section names a role."""
     access = access_of(config)
     return not ACCESS_ROLES.isdisjoint(access) or set(access) == {"secure"}
 
 
 def stack_config(deployment: Deployment) -> Mapping[str, Any]:
-    """Unchecked, because an invalid configuration does not prevent a destroy."""
+    """Does not validate the configuration, because an invalid one must not prevent a destroy."""
     import yaml
 
     file = deployment.stack_file

@@ -23,7 +23,7 @@ QUIET = {"show_secrets": False, "suppress_outputs": True, "suppress_progress": T
 @dataclass(frozen=True, kw_only=True)
 class Options:
     policy_packs: Sequence[str] = ()
-    """Folders."""
+    """The folders of the policy packs."""
     refresh: bool = False
     """First update the recorded state to match the cloud."""
     parallel: int | None = None
@@ -39,7 +39,7 @@ class Options:
     """Whether a destroy runs the program. Without it, only the state counts."""
 
     def arguments(self, operation: Operation) -> dict[str, Any]:
-        """For the Automation API, which does not accept every option for every operation."""
+        """Returns arguments for the Automation API, whose operations accept different options."""
         given = {
             "policy_packs": list(self.policy_packs),
             "refresh": self.refresh,

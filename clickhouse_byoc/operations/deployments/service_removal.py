@@ -46,13 +46,13 @@ def delete_services(deployment: Deployment, listener: Listener) -> None:
     remove(cluster, SERVICE, sorted(each.name for each in found if not each.is_primary), listener)
     for kind in (SERVICE, WAREHOUSE, PIPE):
         remove(cluster, kind, names(list_objects(cluster, kind)), listener)
-    # The others go with the namespace. Until then, the controller would find them again.
+    # The others are deleted with the namespace. Before that, the controller would rediscover them.
     held = [each for each in list_objects(cluster, BACKUP) if each["metadata"].get("finalizers")]
     remove(cluster, BACKUP, names(held), listener)
 
 
 def warehouses_in_cluster(deployment: Deployment) -> list[str]:
-    """Empty if the cluster does not respond."""
+    """Returns an empty list if the cluster does not respond."""
     from clickhouse_byoc.operations.cluster import WAREHOUSE
 
     try:
@@ -72,7 +72,7 @@ def backups_in_cluster(deployment: Deployment) -> dict[str, LastBackup] | None:
 
 
 def reachable_cluster(deployment: Deployment, listener: Listener) -> Cluster | None:
-    """None if the cluster does not exist or does not respond."""
+    """Returns None if the cluster does not exist or does not respond."""
     try:
         cluster = deployment.cluster()
         cluster.version()

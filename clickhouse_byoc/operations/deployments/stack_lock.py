@@ -27,7 +27,7 @@ class Holder:
 
     @property
     def is_gone(self) -> bool:
-        """True only if the process was on this machine and no longer runs an engine."""
+        """Returns True only if the process was on this machine and no longer runs an engine."""
         return self.host == socket.gethostname() and not runs_pulumi(self.pid)
 
     def __str__(self) -> str:
@@ -63,7 +63,7 @@ def release(
 
 
 def holders(env: Mapping[str, str], stack: str) -> list[Holder]:
-    """Empty for other backends."""
+    """Returns an empty list unless the backend is a file backend."""
     home = folder(env)
     if home is None:
         return []

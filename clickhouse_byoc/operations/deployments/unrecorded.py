@@ -68,12 +68,12 @@ def import_planned(deployment: Deployment, creates: Sequence[Create], listener: 
 
 
 def is_interrupted(deployment: Deployment, state: Mapping[str, Any]) -> bool:
-    """True if the last deployment did not finish."""
+    """Returns whether the last deployment did not finish."""
     return is_unfinished(attempts(deployment), state)
 
 
 def attempts(deployment: Deployment) -> list[UpdateSummary]:
-    """Newest first."""
+    """Returns the stack's latest updates, newest first."""
     from clickhouse_byoc.operations.deployments.deployment import translate_errors
 
     with translate_errors(deployment.name):

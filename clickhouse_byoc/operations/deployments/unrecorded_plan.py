@@ -31,7 +31,7 @@ SUCCEEDED = "succeeded"
 @dataclass(frozen=True, kw_only=True)
 class Create:
     resource: ReadOnlyDocument
-    """In the format of the state."""
+    """The resource, in the format of the state."""
     replaces: str = ""
     """The id of the resource that it replaces."""
 
@@ -134,7 +134,7 @@ def creates_to_look_up(pending: ReadOnlyDocument, since: datetime) -> list[Pendi
 
 
 def is_unfinished(history: Iterable[UpdateSummary], deployment: ReadOnlyDocument) -> bool:
-    """True if the last deployment failed or is missing from the history."""
+    """Returns whether the last deployment failed or is missing from the history."""
     for update in history:
         if update.kind in (UPDATE, DESTROY):
             return update.result != SUCCEEDED

@@ -62,7 +62,7 @@ def present(operation: str) -> str:
 
 
 def sentence(counts: Mapping[Change, int], tense: Tense = Tense.DONE) -> str:
-    """For example, `3 created, 1 deleted, 40 unchanged`, or `nothing`."""
+    """Formats the counts, such as `3 created, 1 deleted, 40 unchanged` or `nothing`."""
     parts = [
         f"{counts[change]} {words.in_tense(tense)}"
         for change, words in WORDS.items()

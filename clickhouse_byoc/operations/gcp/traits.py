@@ -1,4 +1,4 @@
-"""Google Cloud for operations."""
+"""The traits of operations that are specific to Google Cloud."""
 
 from __future__ import annotations
 

@@ -41,9 +41,9 @@ class Entity:
     name: str
     create: str
     restrictions: tuple[str, ...] = ()
-    """They need the users and roles."""
+    """Statements that need the users and roles to exist."""
     grants: tuple[str, ...] = ()
-    """They run when all restrictions are in place."""
+    """Statements that run once all restrictions are in place."""
 
     def __str__(self) -> str:
         return f"{self.kind} {self.name}"
@@ -58,7 +58,7 @@ class Entity:
 
 
 def entities(tables: Tables, known_settings: Collection[str]) -> list[Entity]:
-    """In the order of creation. Those that are named `default` belong to each server."""
+    """Returns entities in creation order, without `default` ones, which each server has itself."""
 
     def settings(column: str, name: str) -> str:
         rows = [row for row in tables["settings_profile_elements"] if row[column] == name]

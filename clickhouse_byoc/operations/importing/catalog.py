@@ -44,7 +44,7 @@ class Table:
     sorting_key: str = ""
     partition_key: str = ""
     columns: tuple[Column, ...] = ()
-    """Those that are stored, so also MATERIALIZED ones."""
+    """The stored columns, including MATERIALIZED ones."""
 
     @property
     def key(self) -> Key:
@@ -139,8 +139,11 @@ def read_catalog(read: Read) -> Catalog:
 def read_parts(
     read: Read, tables: Collection[Table], shard: int = 0, partitions: Collection[str] = ()
 ) -> dict[Key, Partitions]:
-    """Of all partitions, unless some are named. The patches of lightweight updates are listed with
-    the partition that they change. A Log table has one part, which stands for its rows."""
+    """Reads the parts of `partitions`, or of all partitions if none are named.
+
+    The patches of lightweight updates are listed with the partition that they change. A Log table
+    has one part, which stands for its rows.
+    """
     found: dict[Key, Partitions] = {each.key: {} for each in tables}
     conditions = [one_of("database", {database for database, _ in found})]
     if len(found) == 1:
@@ -175,7 +178,7 @@ def part_from(row: Row, shard: int) -> Part:
 
 
 def read_if_possible(read: Read, query: str) -> list[Row] | None:
-    """None if the user may not read the table, or if the server is too old to have it."""
+    """Returns None if the user may not read the table, or the server is too old to have it."""
     try:
         return read(query)
     except StatementError as error:

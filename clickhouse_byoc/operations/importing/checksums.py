@@ -74,7 +74,7 @@ def hashable(column: Column) -> str:
 
 
 def uncompared_columns(table: Table) -> list[str]:
-    """Their values depend on when and in which order parts are merged."""
+    """Returns the columns whose values depend on when and in which order parts are merged."""
     expiring = columns_with_ttl(table)
     keys = {unquote_text(item.text) for item in items(table.sorting_key)}
     sums = table.family in ("SummingMergeTree", "GraphiteMergeTree")

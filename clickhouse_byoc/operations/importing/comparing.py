@@ -63,7 +63,7 @@ def compare(transfer: Transfer, batch: Collection[str], *, recheck: bool) -> lis
 def known_result(
     transfer: Transfer, seen: Snapshot, name: str, *, recheck: bool
 ) -> Comparison | None:
-    """No rows are read if the source has new ones, or if nothing has changed on either side."""
+    """Avoids reading rows if the source has new ones, or if neither side has changed."""
     record = seen.records.get(name)
     if record is None or recheck:
         return None
@@ -98,8 +98,10 @@ def explain(transfer: Transfer, seen: Snapshot, name: str) -> Verdict:
 
 
 def next_record(transfer: Transfer, seen: Snapshot, result: Comparison) -> Record | None:
-    """A partition that differs is copied by the next run, unless it has rows of its own. One that
-    equals the source in every column has none, whoever wrote it."""
+    """The next run copies a partition that differs, unless it has rows that were not imported.
+
+    A partition that equals the source in every column has no such rows, whoever wrote it.
+    """
     name = result.partition
     record = seen.records.get(name)
     if result.verdict is not Verdict.EQUAL:

@@ -13,14 +13,17 @@ from clickhouse_byoc.sql.refusals import Form, with_shared_engine
 from clickhouse_byoc.warehouses.server.statements import literal
 
 CLAUSES = ("SETTINGS", "COMMENT", "AS", "DEFINER", "SQL")
-"""Those that can follow TTL."""
+"""The clauses that can follow TTL."""
 STORAGE_SETTINGS = ("storage_policy", "disk", "table_disk", "allow_remote_fs_zero_copy_replication")
 ZONELESS = re.compile(r"DateTime(?:64\((\d+)\)|(?![\w(]))")
 STATE_VERSION = re.compile(r"(?<=AggregateFunction\()\d+, ")
 
 
 def zoned_expressions(table: Table, others: Iterable[Table], time_zone: str) -> Zoned:
-    """Its definition. A column of a view that is named after its expression would be lost."""
+    """Adds the time zone to the expressions in the table's definition.
+
+    Leaves a view unchanged if a column is named after its expression, which would lose that column.
+    """
     each = table.definition
     if not time_zone:
         return Zoned(each.text, is_complete=True)
@@ -85,7 +88,7 @@ def continues_rollup(previous: list[Item], rule: list[Item]) -> bool:
 
 
 def moves(rule: list[Item]) -> bool:
-    """To a disk or a volume, which the warehouse does not have."""
+    """Returns whether a TTL rule moves data to a disk or a volume, which the warehouse lacks."""
     return any(item.text == "TO" for item in rule)
 
 
@@ -103,8 +106,10 @@ def splice(each: Definition, start: int, end: int, text: str) -> Definition:
 
 
 def with_time_zone(text: str, time_zone: str) -> str:
-    """Gives the zone to each DateTime type without one. Otherwise the same moment would belong to
-    another day, and its row to another partition."""
+    """Adds the zone to each DateTime type without one.
+
+    Otherwise the same timestamp could fall on another day, and its row in another partition.
+    """
     if not time_zone:
         return text
     for token in reversed(plain_items(text)):
@@ -118,7 +123,7 @@ def with_time_zone(text: str, time_zone: str) -> str:
 
 
 def difference(source: Table, target: Table, time_zone: str) -> str:
-    """Why the rows of one table cannot go into the other; empty if they can."""
+    """Returns why the rows of `source` do not fit `target`, or "" if they do."""
     theirs = {
         each.name: plain_type(with_time_zone(each.type, time_zone)) for each in source.columns
     }
@@ -143,5 +148,5 @@ def difference(source: Table, target: Table, time_zone: str) -> str:
 
 
 def plain_type(name: str) -> str:
-    """Without the version of an aggregate state, which depends on the server."""
+    """Strips the version from an aggregate state type, because it depends on the server."""
     return STATE_VERSION.sub("", name)

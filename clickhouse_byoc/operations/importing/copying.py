@@ -31,7 +31,7 @@ from clickhouse_byoc.warehouses.server.statements import UNCHECKED_DROP, identif
 WANTED = (State.MISSING, State.OUTDATED)
 MAX_ASSEMBLIES = 4
 MAX_INSERT_THREADS = 8
-"""The server uses no more than it has processors."""
+"""The server never uses more threads than it has processors."""
 INSERT: Settings = {
     "insert_allow_materialized_columns": 1,
     "insert_deduplicate": 0,
@@ -63,7 +63,7 @@ class Copier:
         return self.workspace.session
 
     def copy(self, batch: Collection[str]) -> str:
-        """Copies those of the partitions that need it. Returns the staging table, if any."""
+        """Copies the partitions that need it. Returns the staging table, if any."""
         transfer = self.transfer
         before = settle(transfer, batch)
         wanted = self.replaceable(before, before.theirs)
@@ -89,8 +89,10 @@ class Copier:
         return [name for name in sorted(partitions) if seen.state(table, source, name) in WANTED]
 
     def assemble(self, theirs: Partitions) -> str:
-        """A staging table with the rows that each shard had at one moment. That holds if the source
-        still has the parts of all pieces after the rest was read."""
+        """Builds a staging table with the rows that each shard had at one point in time.
+
+        That holds if the source still has the parts of all pieces after the rest was read.
+        """
         if len(theirs) == 1:
             [(partition, parts)] = theirs.items()
             for _ in range(MAX_ASSEMBLIES):
@@ -106,7 +108,7 @@ class Copier:
         return staging
 
     def join_pieces(self, partition: str, parts: list[Part], separate: list[Part]) -> str:
-        """Empty if the source has merged a part before it was read."""
+        """Returns the staging table, or "" if the source merged a part before it was read."""
         done = 0
         for part in separate:
             if not self.copy_piece(partition, parts, part, done):
@@ -211,7 +213,8 @@ class Copier:
         statement = f"ALTER TABLE {transfer.target.quoted} {', '.join(commands)}"
         self.session.run(statement, {**UNCHECKED_DROP, "alter_sync": 1})
         ours = transfer.parts_of(transfer.target, intents)
-        # With more rows than were staged, a client has just written. The old mark then says so.
+        # More rows than were staged mean that a client has just written. Keeping the old mark
+        # records that.
         done = {
             name: replace(intent, staging="", mark=mark(ours.get(name, [])))
             for name, intent in intents.items()
@@ -221,8 +224,10 @@ class Copier:
         check_gaps({name: intents[name] for name in done}, ours)
 
     def drop_emptied(self, now: Snapshot, partitions: Collection[str]) -> None:
-        """After a DELETE of all its rows, the source still has the parts of a partition. It is
-        counted again, because a staging table also lacks rows that it has lost."""
+        """Drops partitions that a DELETE has emptied, whose parts the source still has.
+
+        The source is counted again, because a staging table can also be empty after losing rows.
+        """
         names = self.replaceable(now, partitions)
         checksums = self.transfer.checksums(names) if names else {}
         later = self.transfer.observe(names) if names else now
@@ -235,8 +240,10 @@ class Copier:
 
 
 def settle(transfer: Transfer, partitions: Collection[str]) -> Snapshot:
-    """The present state, after completing the records of a replacement that was interrupted. The
-    partition was replaced if it has changed, and equals the staging table."""
+    """Completes the records of an interrupted replacement and returns the current state.
+
+    The partition was replaced if it has changed and equals the staging table.
+    """
     seen = transfer.observe(partitions)
     settled = {}
     for name, record in seen.records.items():

@@ -57,8 +57,10 @@ class Creator:
         self.run_all(steps)
 
     def run_all(self, steps: Mapping[str, Step]) -> set[str]:
-        """Those that fail are tried again after the others, on which they may depend. Returns the
-        names of those that still fail."""
+        """Retries failed steps after the others, on which they may depend.
+
+        Returns the names of the steps that still fail.
+        """
         waiting = dict(steps)
         while True:
             failed = {}
@@ -119,7 +121,7 @@ class Creator:
             self.failures.append(Note(str(entity), f"{text} failed: {error.problem}"))
 
     def set_passwords(self, clauses: Mapping[str, str]) -> list[str]:
-        """Only of users that an import has created. Returns the new ones that have no password."""
+        """Sets the passwords of users that an import created. Returns new users that have none."""
         stored = self.session.retry(lambda: self.workspace.read([f"user {n}" for n in clauses]))
         done = set()
         for name in (each for each in clauses if f"user {each}" in stored):

@@ -1,4 +1,4 @@
-"""Reports how far an import is."""
+"""Reports the progress of an import."""
 
 from __future__ import annotations
 

@@ -26,19 +26,19 @@ class State(StrEnum):
 
 @dataclass(frozen=True, kw_only=True)
 class Record:
-    """What an import has put into one partition of the warehouse."""
+    """Records what an import has put into one partition of the warehouse."""
 
     source: str
     version: str = ""
-    """Of the source's rows when the copy began; empty if it has to be copied again."""
+    """The version of the source's rows when the copy began; empty if it must be copied again."""
     fingerprint: str = ""
-    """Of the source's parts at that time."""
+    """The fingerprint of the source's parts at that time."""
     mark: int = -1
     """The highest version among the warehouse's parts right after the copy."""
     staging: str = ""
     """The table from which the partition is being replaced."""
     verified: str = ""
-    """Both sides when their checksums were last equal."""
+    """The state of both sides when their checksums were last equal."""
     verified_rows: int = 0
 
 
@@ -88,7 +88,7 @@ def count_bytes(parts: Sequence[Part]) -> int:
 
 
 def batches(partitions: Mapping[str, Sequence[Part]], batch_bytes: int) -> Iterator[list[str]]:
-    """A partition that is larger than a batch is alone in its own."""
+    """A partition that is larger than a batch gets a batch of its own."""
     batch: list[str] = []
     size = 0
     for name in sorted(partitions):

@@ -37,12 +37,12 @@ class Note:
 class TablePlan:
     key: Key
     origins: Mapping[int, Table]
-    """By the number of the shard."""
+    """The source table on each shard, by shard number."""
     partitions: Partitions
     states: Mapping[str, State]
-    """Also of partitions that only the warehouse has."""
+    """The state of each partition, including those that only the warehouse has."""
     conflict: str = ""
-    """Why the rows do not fit the table of this name in the warehouse."""
+    """The reason why the rows do not fit the warehouse's table of this name."""
 
     @property
     def name(self) -> str:
@@ -68,7 +68,7 @@ class Plan:
     databases: list[str]
     functions: dict[str, str]
     definitions: list[Definition]
-    """Like the databases, functions and entities, only those that the warehouse lacks."""
+    """Holds only what the warehouse lacks, as do the databases, functions and entities."""
     originals: Mapping[Key, Table]
     isolated: list[Isolated]
     """Queues, external tables and refreshable views that are not active yet."""
@@ -176,7 +176,7 @@ def plan_table(survey: Survey, key: Key) -> TablePlan | None:
             n: decide(table, survey.source, theirs.get(n, []), ours.get(n, []), records.get(n))
             for n in sorted(theirs | ours)
         }
-        # Whose rows these are after an interrupted replacement is settled before they are copied.
+        # An interrupted replacement is settled before the copy, which decides who owns these rows.
         states |= {name: State.OUTDATED for name, each in records.items() if each.staging}
     return TablePlan(key=key, origins=origins, partitions=theirs, states=states, conflict=conflict)
 
@@ -198,7 +198,7 @@ def distinct_origins(survey: Survey, key: Key) -> dict[int, Table]:
 
 
 def source_entities(survey: Survey) -> list[Entity]:
-    """None unless all can be read, since a user without its row policies would see too much."""
+    """Returns nothing unless all are readable: a user without its row policies sees too much."""
     tables = {name: rows for name, rows in survey.shards[0].access.items() if rows is not None}
     complete = len(tables) == len(survey.shards[0].access)
     return access.entities(tables, survey.settings) if complete else []
@@ -211,7 +211,7 @@ def is_to_create(survey: Survey, entity: Entity) -> bool:
 
 
 def definition_record(table: Table) -> tuple[str, str]:
-    """Key and value."""
+    """Returns the key and the value of the record."""
     body = table.definition.source_of(table.definition.body)
     return f"definition {table.quoted}", digest(body)
 

@@ -1,4 +1,4 @@
-"""Refuses an import that would copy too few rows or too many, and find them equal."""
+"""Refuses an import that would copy too few or too many rows and still report them as equal."""
 
 from __future__ import annotations
 

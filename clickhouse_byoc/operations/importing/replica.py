@@ -43,7 +43,7 @@ def writing_service(services: Services, warehouse: str, name: str | None) -> Ser
 def connect_to_replica(
     services: Services, name: str, password: Callable[[], str]
 ) -> tuple[httpx.Client, Target]:
-    """As `default`, so that the import keeps the service awake, and a resize waits for it."""
+    """Connects as `default`, so the import keeps the service awake and a resize waits for it."""
     cluster = services.cluster
     view = services.get(name)
     if view.phase in WOKEN_BY_CLIENTS:

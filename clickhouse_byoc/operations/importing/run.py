@@ -1,4 +1,4 @@
-"""An import from its plan to its result."""
+"""Runs an import, from its plan to its result."""
 
 from __future__ import annotations
 
@@ -59,7 +59,7 @@ class Result:
     without_password: list[str]
     activated: bool
     copied_bytes: int
-    """As stored in the source."""
+    """The size of the copied rows as the source stores them."""
     copy_seconds: float
 
     @property
@@ -156,7 +156,7 @@ class Import:
         return False
 
     def compare(self, table: TablePlan, transfer: Transfer, *, recheck: bool) -> TableResult | None:
-        """Also the partitions that the source has begun since the plan."""
+        """Also compares partitions that the source has created since the plan."""
         found: list[Comparison] = []
         with self.failure_of(table):
             now = self.session.retry(partial(transfer.source_parts, ()))
@@ -179,7 +179,7 @@ class Import:
 
     @contextmanager
     def failure_of(self, table: TablePlan) -> Iterator[None]:
-        """The other tables are still copied."""
+        """Records a table's failure, so that the other tables are still copied."""
         try:
             yield
         except (StatementError, TableError) as error:
@@ -250,7 +250,7 @@ def innermost_cause(error: StatementError) -> str:
 
 
 def resolved_addresses(session: Session, host: str) -> list[IPv4Address] | None:
-    """As the server has just resolved the name."""
+    """Reads the addresses from the DNS cache of the server, which has just resolved the name."""
     where = f"hostname = {literal(host)} AND ip_family = 'IPv4'"
     found = read_if_possible(session.rows, f"SELECT ip_address FROM system.dns_cache WHERE {where}")
     return [IPv4Address(row["ip_address"]) for row in found] if found else None

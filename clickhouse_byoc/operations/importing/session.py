@@ -1,4 +1,4 @@
-"""Statements on one replica, and steps that are repeated after a passing failure."""
+"""Runs statements on one replica, and retries steps after a transient failure."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ RETRY_TIMEOUT_S = 900.0
 MAX_PAUSE_S = 30.0
 MAX_LONG_ATTEMPTS = 5
 RECONNECT_AFTER_S = 60.0
-"""Between two steps, so that the import leaves a replica that is being replaced."""
+"""The session reconnects between steps, so that it leaves a replica that is being replaced."""
 SILENCE = httpx.Timeout(30, read=1800)
 WATCH_INTERVAL_S = 1.0
 MAX_ERROR_LENGTH = 600
@@ -136,7 +136,7 @@ class Session:
             self.run(statement, {**settings, "query_id": query_id})
 
     def cancel_inserts(self, session: str = "") -> None:
-        """Of one session, or of all. A server goes on with an INSERT after its client has gone."""
+        """Cancels the INSERTs of one session or all. A server continues them without a client."""
         ours = f"startsWith(query_id, {literal(QUERY_PREFIX + session)})"
         self.run(f"KILL QUERY WHERE {ours} AND query_kind = 'Insert' ASYNC")
 

@@ -14,7 +14,7 @@ from clickhouse_byoc.warehouses.server.statements import literal
 
 COLLECTION_PREFIX = "byoc_import_"
 HOST = re.compile(r"[\w.:-]+")
-"""Without the patterns by which `remote` would reach several servers."""
+"""Excludes the patterns with which `remote` would reach several servers."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -37,7 +37,7 @@ class Source:
         return ", ".join(sorted(map(str, self.addresses)))
 
     def hide_password(self, text: str) -> str:
-        """A very short one is only replaced in quotes, or it would be guessed from the gaps."""
+        """Replaces a very short password only within quotes, or the gaps would reveal it."""
         quoted = literal(self.password)
         long = len(self.password) >= MIN_SECRET_LENGTH
         for form in (quoted[1:-1], self.password) if long else (quoted,) if self.password else ():
@@ -62,7 +62,7 @@ class Shard:
         return f"{COLLECTION_PREFIX}{self.session.id}_{self.number}"
 
     def create_collection(self) -> None:
-        """No query can send the password to another address."""
+        """The keys are NOT OVERRIDABLE, so no query can send the password to another address."""
         fixed = {
             "addresses_expr": str(self.address),
             "user": self.source.user,
@@ -83,7 +83,7 @@ class Shard:
         self.session.run(f"DROP NAMED COLLECTION IF EXISTS {self.collection}")
 
     def select(self, query: str) -> str:
-        """For the warehouse. The source analyzes and runs the whole query, in its own version."""
+        """Wraps `query` for the warehouse. The source's version analyzes and runs all of it."""
         function = "remoteSecure" if self.source.tls else "remote"
         return f"SELECT * FROM {function}({self.collection}, database = view({query}))"
 

@@ -63,7 +63,7 @@ class Server:
     version: str
     time_zone: str
     offsets: list[int]
-    """From UTC, in each week up to 2025. A zone can have several names."""
+    """The offset from UTC in each week up to 2025. Names cannot be compared: a zone has several."""
     id: str
     readonly: int
 
@@ -75,12 +75,12 @@ class Side:
     server: Server
     catalog: Catalog
     parts: Mapping[Key, Partitions]
-    """By the table that stores them."""
+    """Parts by the table that stores them."""
     functions: Mapping[str, str]
     access: Mapping[str, list[Row] | None]
     """Rows of system tables; None for one that cannot be read."""
     configured: Collection[str]
-    """What is defined outside of databases, such as `dictionary prices`."""
+    """Objects that are defined outside of databases, such as `dictionary prices`."""
     replicas: Mapping[Key, Row]
 
 
@@ -94,12 +94,12 @@ class Survey:
     macros: Mapping[str, str]
     warehouse: Side
     settings: Collection[str]
-    """Those that the warehouse knows."""
+    """The settings that the warehouse knows."""
     records: Mapping[str, str]
 
     @property
     def time_zone(self) -> str:
-        """Of the source; empty if the warehouse has the same."""
+        """Returns the source's time zone, or "" if the warehouse has the same."""
         theirs = self.shards[0].server
         return "" if theirs.offsets == self.warehouse.server.offsets else theirs.time_zone
 
@@ -123,7 +123,7 @@ def take_survey(shards: Sequence[Shard], workspace: Workspace, scope: Scope) -> 
 
 
 def survey_warehouse(earlier: Survey, workspace: Workspace, scope: Scope) -> Survey:
-    """With the tables that have been created since."""
+    """Reads the warehouse again, to include the tables created since the earlier survey."""
     read = workspace.session.rows
     for row in read("SELECT name FROM system.databases WHERE engine = 'Replicated'"):
         workspace.session.run(sync_database(row["name"]))

@@ -1,4 +1,4 @@
-"""Gives the source's time zone to the expressions that would take that of the server."""
+"""Adds the source's time zone to expressions that would otherwise use the server's."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ ARGUMENTS = {
     rb"fromUnixTimestamp|FROM_UNIXTIME": 2,
     rb"makeDateTime": 6,
 }
-"""How many come before the zone, by the name of the function."""
+"""The number of arguments before the zone, by function name."""
 LONG_FORMS = {
     (b"today", 0): b"toDate(now(%(zone)s))",
     (b"yesterday", 0): b"(toDate(now(%(zone)s)) - 1)",
@@ -41,7 +41,7 @@ class Zoned:
 
 
 def column_types(table: Table, others: Iterable[Table]) -> dict[bytes, str]:
-    """Of the columns that its definition may name."""
+    """Returns the types of the columns that the table's definition may name."""
     names = names_in(Statement.parse(table.definition.text.encode()))
     is_view = "VIEW" in table.definition.kind
     read = [each for each in others if is_view and each.key[1].encode() in names]
@@ -84,7 +84,7 @@ def with_zoned_calls(text: str, time_zone: str, types: Mapping[bytes, str]) -> Z
 
 
 def zoned_form(name: bytes, count: int, last: bytes) -> bytes:
-    """Empty for a call that takes no zone, or has one."""
+    """Returns an empty template for a call that takes no zone or already has one."""
     if name.upper() == b"CAST":
         return b"CAST" if CAST_TYPE.fullmatch(last) else b""
     if any(count == n and re.fullmatch(pattern, name) for pattern, n in ARGUMENTS.items()):

@@ -77,7 +77,7 @@ class Transfer:
     def checksums(
         self, partitions: Collection[str], copy: Table | None = None
     ) -> dict[str, tuple[Checksum, Checksum]]:
-        """Of the source, or of a copy in the warehouse, and of the target. One query reads both."""
+        """Returns the checksums of the source, or of `copy`, and of the target, from one query."""
         moment = int(time.time()) + self.expiry_margin_s
 
         def hashed(within: Table) -> str:

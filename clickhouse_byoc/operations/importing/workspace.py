@@ -45,7 +45,7 @@ class Workspace:
         )
 
     def end_other_imports(self) -> None:
-        """An import cannot go on without its named collections."""
+        """Stops other imports by dropping their named collections."""
         own = self.session.id
         for row in self.session.rows("SELECT name FROM system.named_collections"):
             if row["name"].startswith(COLLECTION_PREFIX) and own not in row["name"]:
@@ -71,7 +71,7 @@ class Workspace:
         self.write({record_key(target, n): json.dumps(asdict(r)) for n, r in records.items()})
 
     def drop_staging(self, kept: str = "") -> None:
-        """Except for tables that show whether an interrupted replacement has happened."""
+        """Keeps the tables that show whether an interrupted replacement has happened."""
         if others := {name for name in self.tables() if name.startswith(STAGING)} - {kept}:
             query = f"SELECT DISTINCT JSONExtractString(value, 'staging') AS name FROM {RECORDS}"
             self.drop(others - {row["name"] for row in self.session.rows(query)})
@@ -81,13 +81,13 @@ class Workspace:
         return {row["name"] for row in self.session.rows(query)}
 
     def create_staging(self, target: Table) -> str:
-        """With the engine and TTL of the target, which takes over its parts as they are."""
+        """Uses the engine and TTL of the target, which takes over the parts unchanged."""
         name = STAGING + uuid.uuid4().hex
         self.session.run(f"CREATE TABLE {work_table(name)} AS {target.quoted}", self.features)
         return name
 
     def sync(self, database: str, table: str) -> None:
-        """Afterwards, this replica has what was written on others."""
+        """Waits until this replica has what was written on the others."""
         for name in dict.fromkeys([WORK_DATABASE, database]):
             self.session.run(sync_database(name), SYNC)
         self.session.run(fetch_parts(database, table), SYNC)
@@ -114,7 +114,7 @@ def work_table(name: str) -> str:
 
 
 def record_key(target: Table, partition: str) -> str:
-    """By UUID, so that a record says nothing about a later table of the same name."""
+    """Uses the UUID, so that a record does not apply to a later table of the same name."""
     return f"{target.uuid}/{partition}"
 
 

@@ -39,12 +39,12 @@ def read_access(cluster: Cluster) -> BucketAccess:
 
 
 def open_own_bucket(cluster: Cluster, name: str) -> DataBucket:
-    """With the deployment's keys. If it has none, with the credentials of this process."""
+    """Opens the bucket with the deployment's keys, or else with this process's credentials."""
     return open_bucket(from_this_machine(read_access(cluster), os.environ), name)
 
 
 def find_limits(cluster: Cluster) -> list[str]:
-    """What cannot be promised in this cluster, or could not be checked. One line for each."""
+    """Returns a line for each guarantee that does not hold in this cluster or was not checked."""
     facts = find_facts(cluster)
     hosting = hosting_from(facts)
     if hosting is None:

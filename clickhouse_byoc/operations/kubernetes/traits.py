@@ -1,4 +1,4 @@
-"""A cluster that exists already, for operations."""
+"""The traits of operations on an existing Kubernetes cluster."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ def limits(cluster: Cluster) -> list[str]:
 
 TRAITS = CloudTraits(
     name="kubernetes",
-    region_pattern="(?!)",  # no region stands for it
+    region_pattern="(?!)",  # matches no region
     key_type="",
     cluster_type="",
     bucket_type="",

@@ -1,4 +1,4 @@
-"""The columns of a pipe whose request names none."""
+"""Chooses the columns of a pipe whose request names none."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ ROOMY_TYPES = {"Date": "Date32", "DateTime": "DateTime64(6)"}
 
 
 def roomy_type(inferred: str, *, from_text: bool, is_padded: bool) -> str:
-    """Later records may have NULL, an earlier day or fractions of a second."""
+    """Widens the type: later records may have NULL, an earlier day or fractions of a second."""
     name = bare_type(inferred)
     if not can_be_nullable(name):
         return name

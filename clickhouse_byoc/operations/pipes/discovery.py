@@ -33,7 +33,7 @@ from clickhouse_byoc.warehouses.pipes.fields import (
 from clickhouse_byoc.warehouses.pipes.values import bare_type, can_be_nullable, is_nullable
 
 ATTEMPTS = 3
-"""To read messages. The first may end before the brokers have assigned partitions."""
+"""Attempts to read messages. The first may end before the brokers have assigned partitions."""
 NUMBERS = ("Int64", "UInt64", "Float64")
 NAME_THEM = "Correct the source, or name the columns."
 
@@ -42,12 +42,12 @@ NAME_THEM = "Correct the source, or name the columns."
 class Discovery:
     columns: tuple[Column, ...]
     rows: tuple[Mapping[str, Any], ...]
-    """The first few, by column, as JSON values."""
+    """The first few rows, as JSON values by column."""
 
 
 @dataclass(frozen=True, kw_only=True)
 class Replica:
-    """One replica of the service of a pipe that does not exist yet."""
+    """A connection to one replica of the service for which a pipe is being created."""
 
     client: httpx.Client
     target: Target
@@ -85,7 +85,7 @@ def open_replica(
 
 
 def destination_columns(replica: Replica, draft: Pipe) -> tuple[Column, ...]:
-    """Those of the table if it exists, or else those of the source."""
+    """Returns the columns of the table if it exists, or else those of the source."""
     existing = replica.rows(samples.columns_query(draft))
     if not existing and not draft.destination.managed:
         raise InvalidRequestError(f"Table {tables.Names(draft).destination} does not exist.")
@@ -105,7 +105,7 @@ def destination_columns(replica: Replica, draft: Pipe) -> tuple[Column, ...]:
     present = {name.lower() for name in (*fields, *mapped)}
 
     def is_filled(column: Column) -> bool:
-        """One that the source lacks is left out if the pipe could not give it its default."""
+        """Omits a column that the source lacks if the pipe could not apply its default."""
         if column.name.lower() in present or not fields:
             return True
         if column.name not in optional:

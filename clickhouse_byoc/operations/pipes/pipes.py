@@ -45,10 +45,11 @@ BUSY_PHASES = (PipePhase.PROVISIONING, PipePhase.STOPPING, PipePhase.DELETING)
 class NewPipe:
     name: str
     spec: Document
-    """As in the object, without `credentialsSecret`. Without `destination.columns`, they are those
-    of the existing table, or else inferred from the source."""
+    """The object's spec, without `credentialsSecret`. If `destination.columns` is missing, the
+    columns come from the existing table or are inferred from the source.
+    """
     credentials: Mapping[str, str] = field(default_factory=dict, repr=False)
-    """By the keys of `Credential`."""
+    """The keys are those of `Credential`."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -93,7 +94,7 @@ class Pipes:
         return made
 
     def validated(self, name: str, spec: Document) -> Document:
-        """As the API server would store it."""
+        """Returns the pipe as the API server would store it."""
         check_urls(spec)
         document = object_document("Pipe", name, self.namespace, spec)
         return self.cluster.dry_run().create(PIPE, document)
@@ -119,8 +120,11 @@ class Pipes:
         credentials: Mapping[str, str] | None = None,
         format_options: Mapping[str, str] | None = None,
     ) -> Discovery:
-        """Columns and first rows of a bucket or topic, as the service reads them. `source` is as in
-        the spec. It creates no pipe, moves no consumer group, and wakes a sleeping service."""
+        """Returns the columns and first rows of a bucket or topic, as the service reads them.
+
+        `source` has the format of the spec. This creates no pipe and moves no consumer group, but
+        it wakes a sleeping service.
+        """
         spec = with_columns({"service": service, "source": source}, PLACEHOLDER)
         spec["destination"]["table"] = "unknown"
         spec |= {"formatOptions": dict(format_options)} if format_options else {}
@@ -158,7 +162,7 @@ class Pipes:
         return self.update(name, {"desired": "Stopped"})
 
     def start(self, name: str) -> Document:
-        """Also for a failed pipe. Files that could not be loaded are tried again."""
+        """Starts a stopped or failed pipe, and retries files that could not be loaded."""
         pipe = self.get(name)
         if pipe.status.phase is PipePhase.COMPLETED:
             raise InvalidRequestError(
@@ -183,7 +187,7 @@ class Pipes:
             return retry_messages(replica, pipe)
 
     def resync(self, name: str) -> Document:
-        """Also starts the pipe."""
+        """Requests a resync and starts the pipe."""
         return self.update(
             name, self.postgres_change(name, resyncToken=new_token()) | {"desired": "Running"}
         )
@@ -257,7 +261,7 @@ class Pipes:
         return {key: base64.b64decode(value).decode() for key, value in data.items()}
 
     def delete_own_secret(self, pipe: Pipe) -> None:
-        """Not one that a user has created."""
+        """Leaves a Secret that a user has created."""
         owners = self.secret_of(pipe).get("metadata", {}).get("ownerReferences") or ()
         if any(each["uid"] == pipe.uid for each in owners):
             with suppress(NotFoundError):
@@ -265,12 +269,12 @@ class Pipes:
 
 
 def is_settled(pipe: Pipe | None) -> bool:
-    """The controller has acted on the last change."""
+    """Returns whether the controller has acted on the last change."""
     return pipe is None or (pipe.is_current and pipe.status.phase not in BUSY_PHASES)
 
 
 def is_done(pipe: Pipe | None) -> bool:
-    """Also, a pipe that loads its files once has ended."""
+    """Like `is_settled`, but a pipe that loads its files once must also have ended."""
     once = pipe and isinstance(pipe.source, BucketSource) and not pipe.source.continuous
     return is_settled(pipe) and not (pipe and once and pipe.status.phase is PipePhase.RUNNING)
 

@@ -24,11 +24,11 @@ class TableComparison:
     source_rows: int
     rows: int
     different_groups: int
-    """Those that differed each time. Each has at least one row that does."""
+    """The number of groups that differed in every attempt. Each has at least one differing row."""
 
 
 def compare_tables(replica: Replica, pipe: Pipe) -> list[TableComparison]:
-    """Reads every row on both sides. A change that is still on its way differs only once."""
+    """Reads every row on both sides. A change that is still in transit differs only once."""
     source, names = source_of(pipe), tables.Objects(pipe)
     draft = replace(pipe, uid=str(uuid.uuid4()))
     collection, results = Names(draft).collection(), []

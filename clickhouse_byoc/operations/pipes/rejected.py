@@ -26,7 +26,7 @@ class Retried:
     loaded: int = 0
     rejected: int = 0
     error: str = ""
-    """Of one that is still rejected."""
+    """The error of one message that is still rejected."""
 
 
 def retry_messages(replica: Replica, pipe: Pipe) -> Retried:
@@ -78,7 +78,7 @@ def retry_messages(replica: Replica, pipe: Pipe) -> Retried:
 
 
 def page_query(names: Names, where: str) -> str:
-    """A batch that failed can have brought a message twice."""
+    """A failed batch may have delivered a message twice."""
     return (
         "SELECT DISTINCT topic, `partition`, `offset`, sipHash64(message) AS hash,"  # noqa: S608
         f" hex(message) AS hex, startsWith(error, '{BAD_VALUE}') AS is_json"

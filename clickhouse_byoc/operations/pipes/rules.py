@@ -1,4 +1,4 @@
-"""Requests for pipes that are refused before anything is stored."""
+"""Refuses invalid requests for pipes before anything is stored."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ CONNECTION_STRING = re.compile(r"\s*(https?://\S+[?&]sig=|(?!http)\w+=)")
 
 
 def check_urls(spec: ReadOnlyDocument) -> None:
-    """Before the API server sees them, because its refusal would quote them."""
+    """Rejects URLs with credentials early, because the API server's refusal would quote them."""
     source = spec.get("source") or {}
     registry = (source.get("kafka") or {}).get("schemaRegistry") or {}
     for url in ((source.get("bucket") or {}).get("url"), registry.get("url")):

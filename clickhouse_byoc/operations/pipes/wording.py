@@ -20,7 +20,7 @@ def destination_text(pipe: Pipe) -> str:
 
 
 def lag_text(figures: Figures) -> str:
-    """In the unit that the source has; empty if it is not known."""
+    """Formats the lag in the source's own unit, or returns "" if it is unknown."""
     lags = {
         "messages": figures.lag_messages,
         "files": figures.files_waiting,

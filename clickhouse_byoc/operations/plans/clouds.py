@@ -13,5 +13,5 @@ Row = TypeVar("Row")
 
 
 def merge_tables(tables: Iterable[Mapping[str, Row]]) -> dict[str, Row]:
-    """One table for all clouds. Their keys never overlap."""
+    """Merges the tables of all clouds, whose keys never overlap."""
     return {key: row for table in tables for key, row in table.items()}

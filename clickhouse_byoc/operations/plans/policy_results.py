@@ -22,7 +22,7 @@ REMEDY = "Remedy: "
 
 
 class Level(StrEnum):
-    """Most severe first."""
+    """The levels of a result, most severe first."""
 
     MANDATORY = "mandatory"
     ADVISORY = "advisory"
@@ -90,7 +90,7 @@ def rule_facts(row: Mapping[str, Any]) -> RuleFacts:
 def known_rules(
     rows: Iterable[Mapping[str, Any]], results: Iterable[PolicyResult]
 ) -> list[RuleFacts]:
-    """All rules that ran. Rules of other packs are known only from their results."""
+    """Returns all rules that ran. Rules of other packs are known only from their results."""
     found = {row["name"]: rule_facts(row) for row in rows if str(row["level"]) != "disabled"}
     for result in results:
         found.setdefault(result.rule, RuleFacts(name=result.rule, level=result.level.value))

@@ -38,7 +38,7 @@ class Step:
 
     @property
     def is_deleted(self) -> bool:
-        """True if the current resource is deleted in the cloud."""
+        """Returns whether the current resource is deleted in the cloud."""
         return self.change in (Change.DELETE, Change.REPLACE) and not self.kept
 
     @property
@@ -55,7 +55,7 @@ class Step:
 
 
 def step_of(event: EngineEvent) -> Step | None:
-    """None if nothing changes. The loss of `protect` counts as a change."""
+    """Returns None if nothing changes. The loss of `protect` counts as a change."""
     if not event.resource_pre_event:
         return None
     metadata = event.resource_pre_event.metadata

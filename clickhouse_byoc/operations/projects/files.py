@@ -72,7 +72,7 @@ def stack_template(cloud: str) -> Path:
 
 
 def without_placeholders(value: Any) -> Any:
-    """Without placeholders such as <your public network>. None if nothing else is left."""
+    """Removes placeholders such as <your public network>. Returns None if nothing is left."""
     if isinstance(value, str):
         return None if value.startswith("<") else value
     if isinstance(value, dict):

@@ -32,7 +32,7 @@ def requirement(installed: Distribution, extra: str | None) -> str:
 
 
 def vendored_wheel(installed: Distribution) -> str | None:
-    """Its path in a project. None if pipelines need no copy, or if there is none to make."""
+    """Returns the wheel's path in a project, or None if a copy is unnecessary or impossible."""
     if IS_PUBLISHED or git_address(installed) or not INSTALLED:
         return None
     return f"{VENDOR}/{PACKAGE.name}-{installed.version}-py3-none-any.whl"

@@ -28,7 +28,7 @@ class Network:
     description: str = ""
 
     def entry(self) -> Entry:
-        """As in spec.allowlist."""
+        """Returns the network as an entry of `spec.allowlist`."""
         cidr = cidr_of(self.source)
         entry: Entry = {"cidr": cidr}
         if self.source != cidr:

@@ -19,9 +19,9 @@ class ChangeKind(StrEnum):
     RESIZE = "resize"
     ADD = "add"
     REPLACE = "replace"
-    """With replicas of the same size: a restart, an upgrade or another configuration."""
+    """New replicas have the same size: a restart, an upgrade or a configuration change."""
     REMOVE = "remove"
-    """Also the end of a replacement, which the status does not tell apart."""
+    """This also covers the end of a replacement, which looks the same in the status."""
 
 
 class ChangeStep(StrEnum):
@@ -38,7 +38,7 @@ class ChangeStep(StrEnum):
 
 JOINING_STEPS = (ChangeStep.SCHEDULE, ChangeStep.START, ChangeStep.SYNC, ChangeStep.ADMIT)
 ADDING_STEPS = (*JOINING_STEPS[:-1], ChangeStep.WARM, ChangeStep.ADMIT)
-"""Beside replicas that serve, whose queries show what to read into the cache."""
+"""The steps when other replicas already serve. Their queries show what to load into the cache."""
 LEAVING_STEPS = (ChangeStep.DRAIN, ChangeStep.REMOVE)
 STEPS = {
     ChangeKind.CREATE: (ChangeStep.PREPARE, *JOINING_STEPS),
@@ -73,7 +73,7 @@ class Change:
 
 
 def current_change(view: ServiceView, wanted_gib: int) -> Change | None:
-    """None at rest, after a failure, and until the controller has seen a request."""
+    """Returns None if no change runs, it has failed, or the controller has not seen it yet."""
     op = view.operation
     if not view.current or (op and op.state in (State.ABORT, State.FAILED)):
         return None

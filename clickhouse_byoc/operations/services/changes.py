@@ -1,4 +1,4 @@
-"""Requests to create or change a service, and the documents that they stand for."""
+"""Requests to create or change a service, and the documents that they produce."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""From where clients reach a service, and whether one address is admitted."""
+"""Describes how clients reach a service, and whether an address is admitted."""
 
 from __future__ import annotations
 
@@ -37,14 +37,14 @@ class Reach(StrEnum):
     PRIVATE_LINK = "privateLink"
     CLUSTER = "cluster"
     UNKNOWN = "unknown"
-    """Through a load balancer that cannot be read."""
+    """The route passes a load balancer that cannot be read."""
 
 
 @dataclass(frozen=True, kw_only=True)
 class Balancer:
     source_ranges: tuple[str, ...]
     domains: tuple[str, ...]
-    """Every name directly below these resolves to it."""
+    """Every name directly below these domains resolves to the load balancer."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -60,14 +60,14 @@ class Route:
     reach: Reach
     host: str
     ports: dict[str, int]
-    """By protocol."""
+    """Port numbers by protocol."""
     source_ranges: tuple[str, ...] = ()
     """Networks that its load balancer admits."""
 
 
 @dataclass(frozen=True, kw_only=True)
 class Admission:
-    """None means that it cannot be known."""
+    """Whether an address is admitted. None in a field means that it cannot be known."""
 
     is_comparable: bool
     """Whether the load balancer can see a client with this address."""
@@ -99,7 +99,7 @@ def balancer_from(service: ReadOnlyDocument | None) -> Balancer | None:
 
 
 def certificates_in(pem: str) -> str:
-    """Without anything else in the file, such as a key that was added by mistake."""
+    """Drops everything else in the file, such as a key that was added by mistake."""
     pattern = r"-----BEGIN CERTIFICATE-----[A-Za-z0-9+/=\s]+-----END CERTIFICATE-----"
     return "".join(f"{each}\n" for each in re.findall(pattern, pem))
 
@@ -107,7 +107,7 @@ def certificates_in(pem: str) -> str:
 def routes_to(
     name: str, endpoints: Sequence[EndpointView], ingress: Ingress, link_domain: str | None
 ) -> list[Route]:
-    """The one that reaches furthest is first."""
+    """Returns the route with the widest reach first."""
     found = []
     if host := next((each.host for each in endpoints if each.name in INGRESS_PORTS), None):
         ports = {INGRESS_PORTS[e.name]: e.port for e in endpoints if e.name in INGRESS_PORTS}

@@ -8,18 +8,18 @@ from clickhouse_byoc.operations.backups.view import format_bytes
 from clickhouse_byoc.operations.services.view import CopyView
 
 COPIED_SEPARATOR = "; copied "
-"""Starts the end of a state, which changes with every measurement."""
+"""Precedes the progress at the end of a state, which changes with every measurement."""
 MIN_REPORTED_STALL_S = 60
 
 
 def describe_slowest(copies: Sequence[CopyView]) -> str:
-    """The end of a state; empty if nothing is being copied."""
+    """Returns a suffix for the state, or "" if nothing is being copied."""
     slowest = max(copies, key=lambda copy: copy.total_bytes - copy.bytes, default=None)
     return COPIED_SEPARATOR + describe_copy(slowest) if slowest else ""
 
 
 def describe_copy(copy: CopyView) -> str:
-    """For example: 2.5 TiB of 10.0 TiB (25 %), 120.0 MiB/s, about 18 h 12 min left."""
+    """Returns, for example: 2.5 TiB of 10.0 TiB (25 %), 120.0 MiB/s, about 18 h 12 min left."""
     share = 100 * copy.bytes // copy.total_bytes if copy.total_bytes else 100
     parts = [f"{format_bytes(copy.bytes)} of {format_bytes(copy.total_bytes)} ({share} %)"]
     if copy.tables < copy.total_tables:

@@ -56,7 +56,7 @@ class ServiceRequest:
     """If empty, no client may connect."""
     tags: Mapping[str, str] = field(default_factory=dict)
     warehouse: str | None = None
-    """Name of an existing one. None creates one."""
+    """The name of an existing warehouse. None creates a new one."""
     read_only: bool = False
     mysql: bool = False
     warehouse_spec: Mapping[str, Any] = field(default_factory=dict)
@@ -68,7 +68,7 @@ class CreatedService:
     service: Document
     warehouse: Document
     password: str | None
-    """For the user `default` of a new warehouse."""
+    """The password of the user `default`, if the warehouse is new."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -139,8 +139,9 @@ class ServiceCreation:
         return kept
 
     def first_password(self, warehouse: Document) -> str | None:
-        """The controller creates the same Secret if it is faster. That of a deleted warehouse of
-        the same name stays until Kubernetes collects it; None if that takes too long."""
+        """The controller creates the same Secret if it is faster. A deleted warehouse of the same
+        name leaves its Secret until Kubernetes collects it; returns None if that takes too long.
+        """
         manifest = credentials_manifest(warehouse_from(warehouse))
         deadline = time.monotonic() + COLLECTION_TIMEOUT_S
         while time.monotonic() < deadline:
@@ -178,7 +179,7 @@ def service_spec(asked: ServiceRequest, warehouse: str) -> Document:
 
 
 def object_name(display_name: str, taken: Container[str]) -> str:
-    """Valid for services and warehouses, and not in `taken`."""
+    """Returns a name that is valid for services and warehouses, and not in `taken`."""
     plain = unicodedata.normalize("NFKD", display_name).encode("ascii", "ignore").decode().lower()
     words = re.sub(r"[^a-z0-9]+", "-", plain).strip("-")
     name = re.sub(r"^[0-9-]+", "", words) or FALLBACK_NAME

@@ -1,4 +1,4 @@
-"""Gives up a replica that will not return, after finding out what only that replica has."""
+"""Discards a replica that will not return, after finding out what only that replica has."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ class UnfetchedRows:
 
 @dataclass(frozen=True, kw_only=True)
 class Loss:
-    """What only one replica has, according to the others."""
+    """The data that only one replica has, according to the others."""
 
     asked: tuple[str, ...]
     """The replicas that answered. Without any, the loss is not known."""

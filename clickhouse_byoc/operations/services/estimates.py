@@ -1,4 +1,4 @@
-"""How long a change of a service takes, estimated before it is made."""
+"""Estimates how long a change of a service takes, before it is made."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ from clickhouse_byoc.warehouses.lifecycle.data_status import (
 
 @dataclass(frozen=True, kw_only=True)
 class Duration:
-    """Until the new replicas serve. Old ones then finish their queries."""
+    """The time until the new replicas serve. The old ones then finish their queries."""
 
     seconds: int
     method: str
@@ -47,7 +47,7 @@ class Duration:
     bytes: int = 0
     parts: int = 0
     measured: bool = False
-    """Whether the warehouse has shown the speed. Otherwise it is assumed."""
+    """Whether the speed was measured in this warehouse. Otherwise it is assumed."""
     message: str
     advice: str = ""
     """How a slow copy could be avoided, or why it cannot."""
@@ -77,8 +77,10 @@ def duration_of_creation(services: Services, new: NewService) -> Duration | None
 
 
 def describe_upgrade_duration(warehouse: ReadOnlyDocument, version: str) -> str:
-    """Empty if the version stays or the data has not been measured. The controller decides about
-    a seed only when it creates the replicas, so this is the time of a copy."""
+    """Returns "" if the version stays the same or the data has not been measured.
+
+    The controller decides about seeding only when it creates replicas, so this assumes a copy.
+    """
     status = warehouse.get("status") or {}
     data = data_from(status)
     if data is None or status.get("version") == version:
@@ -100,8 +102,10 @@ def find_warehouse(services: Services, service: ReadOnlyDocument) -> ReadOnlyDoc
 def duration_of_change(
     current: ReadOnlyDocument, wanted: ReadOnlyDocument, warehouse: ReadOnlyDocument | None
 ) -> Duration | None:
-    """None if the size of the data is not known. It starts from the replicas that serve, so going
-    back to their size during a change creates none."""
+    """Returns None if the size of the data is unknown.
+
+    It compares with the serving replicas, so returning to their size mid-change creates none.
+    """
     before, after = service_from(current), service_from(wanted)
     if after.size == before.size and after.replicas <= before.replicas:
         return NO_NEW_REPLICAS
@@ -138,7 +142,7 @@ def duration_of_new_replicas(
 
 
 def describe_estimate(estimate: Estimate) -> str:
-    """For example: about 14 h 36 min: each copies 10.0 TiB, at an assumed 200.0 MiB/s."""
+    """Returns, for example: about 14 h 36 min: each copies 10.0 TiB, at an assumed 200.0 MiB/s."""
     if estimate.bytes < MIN_CHANGED_BYTES and estimate.parts < MIN_CHANGED_PARTS:
         return f"about {rough_duration(estimate.seconds)}: there is little data"
     parts, speed = f"{estimate.parts:,} parts", f"{estimate.per_second:.3g} parts/s"

@@ -28,18 +28,18 @@ class ServiceEvent:
     message: str
     """Empty if it would only repeat the reason."""
     action: str | None = None
-    """Of a step of the controller."""
+    """The action, if the event is a step of the controller."""
     replicas: tuple[str, ...] = ()
 
 
 def service_events(cluster: Cluster, service: Service) -> list[ServiceEvent]:
-    """Newest first. Those of an earlier service with the same name are left out."""
+    """Returns events newest first, without those of an earlier service with the same name."""
     found = cluster.list(EVENT, service.namespace, fields={"involvedObject.uid": service.uid})
     return [event_from(each) for each in sorted(found, key=order, reverse=True)]
 
 
 def order(event: ReadOnlyDocument) -> tuple[datetime, int, str]:
-    """Times are whole seconds. Within one, the version tells which event was written later."""
+    """Times are whole seconds, so the resource version orders the events within a second."""
     version = event["metadata"].get("resourceVersion", "")
     return time_of(event), len(version), version
 

@@ -24,7 +24,7 @@ MIB_IN_GIB = 1024
 
 @dataclass(frozen=True, kw_only=True)
 class Shares:
-    """Of what one replica has."""
+    """A measured value and its thresholds, as shares of one replica's capacity."""
 
     measured: float | None
     grows_above: float
@@ -40,7 +40,7 @@ class Figure:
     grows_above: str
     shrinks_below: str
     shares: Shares
-    """The same three as numbers."""
+    """The same three values as numbers."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -61,7 +61,7 @@ class Explanation:
     hourly_cpu_millicores: tuple[int, ...]
     hourly_memory_mib: tuple[int, ...]
     duration: Duration | None = None
-    """Of a change that creates replicas."""
+    """The estimated duration, if the change creates replicas."""
     held_back: str = ""
     skipped_rule: str = ""
     remedy: str = ""

@@ -18,7 +18,7 @@ Notice = Callable[[str], None]
 
 
 def no_notice(text: str) -> None:
-    """For callers that do not show it."""
+    """Ignores the notice, for callers that do not show it."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -27,8 +27,7 @@ class ServiceLogs:
     view: ServiceView
 
     def search(self, query: LogQuery, notice: Notice = no_notice) -> list[LogLine]:
-        """Lines of all replicas, sorted by time. Only the log store has those of deleted
-        replicas."""
+        """Returns all replicas' lines by time. Only the log store has those of deleted ones."""
         store = self.store()
         if store is not None:
             try:
@@ -44,7 +43,7 @@ class ServiceLogs:
         return new_lines(self.cluster, self.pods(query), query, known)
 
     def store(self) -> ServiceView | None:
-        """None if logs are not collected. The store's own lines are not."""
+        """Returns None if logs are not collected. The log store's own logs never are."""
         if self.view.warehouse == LOG_STORE:
             return None
         return find_log_store(self.cluster, self.view.namespace)

@@ -1,4 +1,4 @@
-"""What is checked before the MySQL interface of a service is turned on."""
+"""Checks a service before its MySQL interface is turned on."""
 
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.mysql import MYSQL_FACT

@@ -42,9 +42,9 @@ class RunningQuery:
 @dataclass(frozen=True, kw_only=True)
 class Running:
     queries: tuple[RunningQuery, ...] = ()
-    """The longest first."""
+    """The queries, longest-running first."""
     silent_replicas: tuple[str, ...] = ()
-    """They did not answer, so their queries are missing."""
+    """Replicas that did not answer, so their queries are missing."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -73,12 +73,12 @@ class QueryRun:
 class Plan:
     text: str = ""
     problem: str = ""
-    """Why there is none."""
+    """The reason why there is no plan."""
 
 
 @dataclass(frozen=True, kw_only=True)
 class QueryRuns:
-    """Nothing here wakes a service."""
+    """Inspects the queries of a service without ever waking it."""
 
     cluster: Cluster
     view: ServiceView
@@ -106,7 +106,7 @@ class QueryRuns:
         raise NotFoundError(f"{self.view.name} runs no query {identity!r}. It may have ended.")
 
     def ask_replicas(self, statement: str) -> dict[str, list[dict[str, Any]] | None]:
-        """Asks each by itself, so that one that hangs hides no other. Its answer is None."""
+        """Asks each replica separately, so one that hangs hides no other. Its answer is None."""
 
         def ask(rid: str) -> list[dict[str, Any]] | None:
             try:
@@ -136,7 +136,7 @@ class QueryRuns:
         return self.read_log(statements.RUNS_OF_SHAPE, since, order, most, hash=shape)
 
     def with_id(self, identity: str) -> QueryRun:
-        """Clients can use an id again. This returns its last run."""
+        """Returns the last run with this id, since clients can reuse ids."""
         found = self.read_log(statements.RUN_WITH_ID, MAX_PERIOD, RunOrder.NEWEST, 1, id=identity)
         if not found:
             raise NotFoundError(
@@ -160,8 +160,9 @@ class QueryRuns:
         ]
 
     def explain(self, run: QueryRun) -> Plan:
-        """The plan for today's tables. The server evaluates some subqueries for it, so it is made
-        as the console's read-only user, never as the controller."""
+        """Returns the plan for the current tables. The server evaluates some subqueries for it, so
+        it runs as the console's read-only user, never as the controller.
+        """
         if run.kind != "select":
             return Plan(problem="Only SELECT has a plan.")
         console = find_console(self.cluster, self.view, ConsoleRole.READ_ONLY)
@@ -188,7 +189,7 @@ class QueryRuns:
 
 
 def explain_statement(query: str) -> bytes:
-    """Without the query's own FORMAT, which would apply to the plan."""
+    """Removes the query's own FORMAT, which would apply to the plan."""
     statement = Statement.parse(query.encode())
     for at in reversed(list(statement.outermost())):
         is_last = at + 2 == len(statement.tokens) or statement.text_at(at + 2) == b";"

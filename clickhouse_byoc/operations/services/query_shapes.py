@@ -1,4 +1,4 @@
-"""What is known about queries that differ only in their values."""
+"""Statistics of queries that differ only in their values."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ class QueryShape:
     hash: str
     """`normalized_query_hash` in `system.query_log`."""
     text: str
-    """With `?` in place of values."""
+    """The query with `?` in place of values."""
     kind: str
     runs: int
     failures: int
@@ -49,7 +49,7 @@ class QueryShape:
     median_seconds: float
     p95_seconds: float
     earlier_p95_seconds: float | None
-    """For the preceding period of the same length. None if no queries ran in it."""
+    """The p95 of the preceding period of the same length. None if no queries ran in it."""
     read_rows: int
     read_bytes: int
     peak_memory_bytes: int
@@ -57,7 +57,7 @@ class QueryShape:
 
     @property
     def is_slower(self) -> bool:
-        """True if significantly slower than in the preceding period."""
+        """Returns whether the query is significantly slower than in the preceding period."""
         earlier = self.earlier_p95_seconds
         return earlier is not None and self.p95_seconds > max(
             earlier * SLOWDOWN_FACTOR, MIN_SLOW_QUERY_S

@@ -14,7 +14,7 @@ from clickhouse_byoc.scaling.profiles import largest_on
 
 
 def largest_replica_gib(cluster: Cluster) -> int:
-    """From the configured node groups, which may have no nodes yet; otherwise from the nodes."""
+    """Uses the configured node groups, which may have no nodes yet, or else the nodes."""
     facts = find_facts(cluster)
     if configured := facts.get("largest_replica_gib"):
         return min(int(configured), MAX_MEMORY_GIB)
@@ -30,7 +30,7 @@ def largest_replica_gib(cluster: Cluster) -> int:
 
 
 def warning_about_room(cluster: Cluster, memory: Memory) -> str:
-    """Empty if the replicas fit. It is no error, since larger nodes can be added afterwards."""
+    """Returns "" if the replicas fit. It only warns, since larger nodes can be added later."""
     wanted = memory.now or memory.smallest
     try:
         if not wanted or wanted <= (largest := largest_replica_gib(cluster)):

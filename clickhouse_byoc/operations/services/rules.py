@@ -1,4 +1,4 @@
-"""What is checked before a service is created, changed or deleted.
+"""Checks a service before it is created, changed or deleted.
 
 Rules that involve other services are those of the controller. The API server checks the schema.
 """
@@ -64,7 +64,7 @@ def check_deletion(service: Document, services: Sequence[Document]) -> None:
 
 
 def owns_warehouse(service: Document, services: Sequence[Document]) -> bool:
-    """Whether it is the primary. Of several, the controller accepts the oldest."""
+    """Returns whether the service is the primary. Of several, the controller accepts the oldest."""
     own = service_from(service)
     others = map(service_from, siblings(service, services))
     return own.is_primary and not any(each.is_primary and is_older(each, own) for each in others)

@@ -24,12 +24,12 @@ Range = tuple[int, int]
 
 @dataclass(frozen=True, kw_only=True)
 class Scaling:
-    """None leaves a setting unchanged. Memory is that of one replica in GiB."""
+    """A scaling request. None leaves a setting unchanged. Memory is per replica, in GiB."""
 
     min_gib: int | None = None
     max_gib: int | None = None
     replicas: int | None = None
-    """A fixed number. Excludes the range."""
+    """A fixed number of replicas, which cannot be combined with a range."""
     min_replicas: int | None = None
     max_replicas: int | None = None
     horizontal: bool | None = None
@@ -39,10 +39,10 @@ class Scaling:
     present_gib: int | None = None
     """The size from now on, within the bounds. Equal bounds follow it."""
     present_replicas: int | None = None
-    """The same for the number of replicas."""
+    """Like `present_gib`, for the number of replicas."""
     mode: str | None = None
     keeps_mode: bool = False
-    """Otherwise a request for a range turns autoscaling on, if it is off."""
+    """Keeps the autoscaling mode. Otherwise a request for a range turns autoscaling on."""
     policy: str | None = None
     schedule: Sequence[Document] | None = None
 
@@ -120,8 +120,7 @@ def scaling_change(service: Service, asked: Scaling) -> Document:
 
 
 def service_before_rule(service: Service, status: ReadOnlyDocument) -> Service:
-    """With the replicas and memory from before the active rule of the schedule, as far as they are
-    still allowed."""
+    """Restores the replicas and memory from before the schedule's active rule, within limits."""
     kept = status.get("scaling") or {}
     if kept.get("ruleEnds") and (replicas := kept.get("replicasBefore")):
         service = replace(service, replicas=max(replicas, min_replicas(service)))

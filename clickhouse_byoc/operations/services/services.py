@@ -110,7 +110,7 @@ class Services:
         self.rescale(name, asked.scaling())
 
     def idle_after(self, name: str, minutes: int | None) -> None:
-        """None: the service never sleeps."""
+        """With `minutes=None`, the service never sleeps."""
         self.rescale(name, Scaling(sleeps=minutes is not None, idle_minutes=minutes))
 
     def rescale(self, name: str, asked: Scaling) -> Document:

@@ -25,7 +25,7 @@ STEP_TEXTS: dict[str, str] = {
 
 
 def is_running(view: ServiceView | None) -> bool:
-    """True if the service is as requested and no change is in progress."""
+    """Returns whether the service is as requested and no change is in progress."""
     return (
         view is not None
         and view.current
@@ -36,7 +36,7 @@ def is_running(view: ServiceView | None) -> bool:
 
 
 def is_stopped(view: ServiceView | None) -> bool:
-    """Raises OperationError if the stop was taken back."""
+    """Raises OperationError if the stop was cancelled."""
     if view is not None and view.desired != "Stopped" and view.phase != "Stopped":
         raise OperationError(
             f"{view.name} was started again, or got a secondary, before it had stopped.",
@@ -46,7 +46,7 @@ def is_stopped(view: ServiceView | None) -> bool:
 
 
 def is_settled(view: ServiceView | None) -> bool:
-    """For a change that neither starts nor wakes the service."""
+    """Returns whether a change that neither starts nor wakes the service is complete."""
     at_rest = view is not None and view.current and view.phase in ("Idle", "Stopped")
     return at_rest or is_running(view)
 

@@ -29,7 +29,7 @@ from clickhouse_byoc.warehouses.server.user_statements import UserAccess
 
 Row = Mapping[str, Any]
 OWN_PREFIXES = ("_", "byoc_", "access-", "sql_console_", MYSQL_USER_PREFIX)
-"""Of the product's own users, which are neither listed nor changed."""
+"""Name prefixes of the product's own users, which are neither listed nor changed."""
 MAX_NAME_LENGTH = 100
 CUSTOM = "custom"
 FOR_MYSQL = "double_sha1_password"
@@ -44,12 +44,12 @@ class DatabaseUser:
     access: str
     """One of UserAccess, or `custom`."""
     databases: tuple[str, ...]
-    """Those on which it has grants; empty for all."""
+    """The databases on which the user has grants; empty means all."""
     roles: tuple[str, ...]
     is_built_in: bool
     """Defined in a file of the servers, so that SQL cannot change it."""
     methods: tuple[str, ...]
-    """How it logs in."""
+    """The authentication methods."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -83,7 +83,7 @@ class Users:
                 raise
 
     def rotate_password(self, name: str) -> tuple[DatabaseUser, str]:
-        """The old password ends at once."""
+        """The old password stops working at once."""
         password = new_password()
         with as_operator(self.cluster, self.view) as session:
             user = self.changeable(session, name)
@@ -137,7 +137,7 @@ def check_databases(wanted: Sequence[str], existing: Sequence[str]) -> None:
 
 
 def find_user(session: OperatorSession, name: str) -> DatabaseUser:
-    """By its name, or by its id."""
+    """Finds the user by name or by id."""
     users = read_users(session)
     found = {each.id: each for each in users} | {each.name: each for each in users}
     if name not in found:

@@ -91,7 +91,7 @@ class ServiceView:
 
     @property
     def current(self) -> bool:
-        """True if the status reflects the latest spec."""
+        """Returns whether the status reflects the latest spec."""
         return self.observed_generation >= self.generation
 
     @property

@@ -37,7 +37,7 @@ class WeeklyEntry:
 
 
 def rules(entries: Sequence[WeeklyEntry], spec: Mapping[str, Any], today: date) -> list[Document]:
-    """For spec.schedule. Raises InvalidRequestError with all problems."""
+    """Returns the rules for `spec.schedule`. Raises InvalidRequestError with all problems."""
     found = [rule(each) for each in entries]
     wrong = [*sizes_out_of_bounds(entries, spec), *problems(list(map(entry_from, found)), today)]
     if wrong:

@@ -50,7 +50,7 @@ class Console:
     operator: Target
 
     def connect(self, cluster: Cluster) -> httpx.Client:
-        """A client for `target`. Its user exists."""
+        """Returns a client for `target`, after making sure that its user exists."""
         client = client_for(cluster, self.target)
         try:
             if not self.is_known(client):

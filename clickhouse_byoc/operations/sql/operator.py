@@ -26,7 +26,7 @@ from clickhouse_byoc.operations.sql.target import (
 )
 
 TIMEOUT_S = 50
-"""Below that of the console's requests to the API."""
+"""Shorter than the timeout of the console's requests to the API."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -46,7 +46,7 @@ def is_asleep(view: ServiceView) -> bool:
 
 
 def require_awake(view: ServiceView, what: str) -> None:
-    """Looking never wakes a service."""
+    """Inspecting a service must never wake it."""
     if is_asleep(view):
         raise OperationError(
             f"{view.name} is asleep, and {what} can only be read while it runs.",

@@ -8,11 +8,11 @@ from clickhouse_byoc.sql.refusals import EXCEPTION_CODE, NETWORK_ERROR
 from clickhouse_byoc.sql.steps import Reply
 
 WHOLE_ANSWER = {"wait_end_of_query": "1", "http_write_exception_in_output_format": "0"}
-"""So that the headers show each error, and its text is plain."""
+"""These settings make every error appear in the headers, with a plain-text message."""
 
 
 def reply_of(answer: httpx.Response) -> Reply:
-    """It has been read."""
+    """The response must already have been read."""
     code = answer.headers.get(EXCEPTION_CODE, "" if answer.is_success else NETWORK_ERROR)
     return Reply(code, answer.text.strip())
 

@@ -88,7 +88,7 @@ def replica_target(
     *,
     direct: bool = False,
 ) -> Target:
-    """One replica, also if it does not serve."""
+    """Returns the target for one replica, even if it does not serve."""
     from clickhouse_byoc.operations.cluster import POD
     from clickhouse_byoc.operations.sql.tunnel import PodPort
 
@@ -147,7 +147,7 @@ def answering_pod(
 def pod_address(
     cluster: Cluster, view: Reachable, spec: Mapping[str, Any], port: int
 ) -> tuple[str, int] | None:
-    """Empty if pods cannot be read; the call then depends on a single connection."""
+    """Returns None if pods cannot be read; the call then depends on a single connection."""
     try:
         pod, number = answering_pod(cluster, view, spec, port)
     except OperationError:
@@ -169,8 +169,9 @@ def is_ready(pod: Mapping[str, Any]) -> bool:
 
 
 def is_reachable(address: str) -> bool:
-    """True only on this machine. A private address may belong to another host, which must not
-    receive the password. That also holds in a pod, which can be in any cluster."""
+    """Accepts only this machine. A private address may belong to another host, which must not
+    receive the password. That also holds in a pod, which can be in any cluster.
+    """
     try:
         return ipaddress.ip_address(address).is_loopback
     except ValueError:

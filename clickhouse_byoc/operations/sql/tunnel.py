@@ -48,8 +48,7 @@ def client_through(api: Callable[[], httpx.Client], end: PodPort) -> httpx.Clien
 
 
 def without_authorities() -> ssl.SSLContext:
-    """For clients of plain HTTP: loading certificates that are never used takes longer than a
-    query."""
+    """Loads no CA certificates: plain HTTP needs none, and loading takes longer than a query."""
     return ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
 
 

@@ -34,7 +34,7 @@ class WebSocket:
 
     @property
     def has_more(self) -> bool:
-        """There is buffered data after the last message, such as a close frame."""
+        """Returns whether data follows the last message in the buffer, such as a close frame."""
         return bool(self._received)
 
     def send(self, message: bytes, timeout: float | None = None) -> None:

@@ -58,7 +58,7 @@ class Endpoint:
             raise UnreachableError(f"The connection to {self.host} failed: {why}.") from error
 
     def native_problem(self, user: str, password: str) -> str:
-        """Why a login with the native protocol fails; empty if it succeeds."""
+        """Returns why a login with the native protocol fails, or "" if it succeeds."""
         version = number(1) + number(0) + number(REVISION)
         login = b"".join(string(text.encode()) for text in ("", user, password))
         try:
@@ -73,7 +73,7 @@ class Endpoint:
 
 
 def trust_in(authority: Path | None) -> ssl.SSLContext:
-    """Without a file: the public authorities, or those of SSL_CERT_FILE."""
+    """Trusts `authority` if given; otherwise the public authorities, or SSL_CERT_FILE."""
     if authority is None:
         return httpx.create_ssl_context()
     try:

@@ -25,7 +25,7 @@ from clickhouse_byoc.operations.verification.scratch import Scratch
 
 MAX_LOG_LINES, SEARCHED_LOG_LINES, MAX_LINE_CHARACTERS = 300, 5_000, 2_000
 SHARED_LOGS = ("controller", "activator")
-"""They also log about other warehouses, so only lines that name the run are kept."""
+"""These also log about other warehouses, so only lines that name the run are kept."""
 IDENTIFYING_OUTPUTS = (
     "data_bucket",
     "backup_bucket",
@@ -40,7 +40,7 @@ MIN_MASKED_CHARACTERS = 6
 class Evidence:
     sections: Mapping[str, Any] = field(default_factory=dict)
     masks: Mapping[str, str] = field(default_factory=dict, repr=False)
-    """Values that must not be in a report, and what stands for each."""
+    """Values that must not appear in a report, and their replacements."""
 
 
 def collect_evidence(scratch: Scratch) -> Evidence:
@@ -102,7 +102,7 @@ def relevant_pods(scratch: Scratch) -> list[Document]:
 
 
 def pod_summary(pod: Document) -> Document:
-    """Without its spec, which has the arguments and variables of its programs."""
+    """Omits the pod's spec, which has the arguments and variables of its programs."""
     kept = ("name", "image", "imageID", "ready", "restartCount", "state")
     return {
         "name": f"{pod['metadata']['namespace']}/{pod['metadata']['name']}",
@@ -113,7 +113,7 @@ def pod_summary(pod: Document) -> Document:
 
 
 def read_events(scratch: Scratch) -> list[Document]:
-    """All of the run's objects, and the warnings of the platform's own namespaces."""
+    """Returns all events of the run's objects, and the warnings in the platform's namespaces."""
     return [
         {
             "time": event.get("lastTimestamp") or event.get("eventTime"),
@@ -160,8 +160,7 @@ def read_secrets(scratch: Scratch) -> dict[str, str]:
 def report_text(
     summary: Document, evidence: Evidence, facts: Mapping[str, str], environment: Mapping[str, str]
 ) -> str:
-    """JSON. Each text is cleaned before it is quoted, because quoting would hide secrets from the
-    patterns."""
+    """Returns JSON. Texts are redacted first, as quoting would hide secrets from the patterns."""
     domain = facts.get("host_pattern", "").partition(".")[2]
     masks = {facts.get(key, ""): f"[{key}]" for key in IDENTIFYING_OUTPUTS} | {domain: "[domain]"}
     masks |= evidence.masks

@@ -36,7 +36,7 @@ NETWORK_POLICY = Kind(
     group="networking.k8s.io", version="v1", name="NetworkPolicy", plural="networkpolicies"
 )
 KINDS = (NETWORK_POLICY, BACKUP, SERVICE, WAREHOUSE, CONFIG_MAP)
-"""All that a run creates, in the order of deletion."""
+"""The kinds that a run creates, in the order of deletion."""
 SEEDING_RESULTS = (CONFIG_MAP, SYSTEM_NAMESPACE, RESULTS)
 HEARTBEAT_S = 5.0
 
@@ -58,7 +58,7 @@ def new_run() -> str:
 
 
 def find_owned(cluster: Cluster, run: str | None = None) -> list[OwnedObject]:
-    """Of one run, or of all."""
+    """Returns the objects of one run, or of all runs."""
     labels = labels_of(run) if run else {MARK_LABEL: MARK}
     return [
         OwnedObject(kind=kind, name=document["metadata"]["name"], run=owner, document=document)
@@ -110,7 +110,7 @@ class RunCluster(Cluster):
 
 @contextmanager
 def heartbeat(cluster: RunCluster, run: str) -> Iterator[None]:
-    """Keeps changing a ConfigMap, so that others can tell this run from a killed one."""
+    """Keeps changing a ConfigMap, so that others can distinguish this run from a killed one."""
     stop = threading.Event()
 
     def beat() -> None:

@@ -27,7 +27,7 @@ KEEPER_MEMBERS = 3
 SILENT_BEATS = 3
 WRITE_VERBS = ("create", "get", "list", "patch", "delete")
 Right = tuple[str, str, str, tuple[str, ...]]
-"""Namespace, API group, resource and verbs. Without a namespace: in the whole cluster."""
+"""A namespace, API group, resource and verbs. An empty namespace means the whole cluster."""
 RIGHTS = (
     (NAMESPACE, GROUP, "warehouses", WRITE_VERBS),
     (NAMESPACE, GROUP, "services", WRITE_VERBS),
@@ -71,9 +71,9 @@ class Plan:
     run: str
     site: Site
     leftovers: tuple[OwnedObject, ...] = ()
-    """Of killed runs. They are removed first."""
+    """Objects left by killed runs. They are removed first."""
     server_version: str = ""
-    """Of the scratch warehouse; empty for that of any new warehouse."""
+    """The version of the scratch warehouse; empty means the default for new warehouses."""
     upgrade_to: str = ""
     """The version to which seeding is also tested."""
 
@@ -83,7 +83,7 @@ class Plan:
 
     @property
     def resize_target(self) -> Size:
-        """More replicas if no node can hold larger ones."""
+        """Adds replicas instead if no node can hold larger ones."""
         larger = MIN_MEMORY_GIB + UNIT_GIB
         if int(self.site.facts.get("largest_replica_gib", larger)) < larger:
             return Size(replicas=REPLICAS + 1, memory_gib=MIN_MEMORY_GIB)
@@ -98,7 +98,7 @@ class Plan:
         return self.resize_target.total_gib + FIRST_SIZE.total_gib + keepers + upgraded
 
     def hourly_cost(self, prices: Prices) -> float | None:
-        """At the peak, in USD. None if the cloud has no prices."""
+        """Returns the peak cost in USD, or None if the cloud has no prices."""
         rates = prices.rates(self.site.cloud.name, self.site.facts.get("region", ""))
         if rates is None:
             return None

@@ -30,7 +30,7 @@ class Poller:
     def settle(
         self, look: Callable[[], Seen], done: Callable[[Seen], object], within: timedelta
     ) -> Seen:
-        """The first observation that is done, or else the last one. Outages are tolerated."""
+        """Returns the first observation that is done, or else the last one. Tolerates outages."""
         ends_s = time.monotonic() + min(within, self.timeout).total_seconds()
         while True:
             is_late = time.monotonic() >= ends_s

@@ -26,7 +26,7 @@ class Removal:
 
 
 def remove_run(cluster: Cluster, run: str, poller: Poller) -> Removal:
-    """Can be repeated. Once the objects are deleted, the controller goes on without the caller."""
+    """Safe to repeat. Once the objects are deleted, the controller continues on its own."""
     own = RunCluster(cluster, run)
     try:
         left = poller.settle(

@@ -1,4 +1,4 @@
-"""What a check has found."""
+"""The results of checks."""
 
 from __future__ import annotations
 

@@ -33,7 +33,7 @@ class Listener(Protocol):
         """A check, the collection of evidence or the removal starts."""
 
     def show(self, state: str) -> None:
-        """What the step waits for. Called repeatedly, also with the same state."""
+        """Shows what the step waits for. It is called repeatedly, also with the same state."""
 
     def end(self, result: CheckResult) -> None: ...
 
@@ -45,7 +45,7 @@ class Listener(Protocol):
 class Options:
     skipped: Collection[str] = ()
     timeout: timedelta = timedelta(minutes=15)
-    """For each wait."""
+    """The timeout of each wait."""
     authority: Path | None = None
     with_evidence: bool = False
 

@@ -50,7 +50,7 @@ class Answer:
 
     @property
     def error(self) -> str:
-        """On one line, without what every error of the server has."""
+        """Returns the error on one line, without the server's usual prefix and version."""
         text = re.sub(
             r"^Code: \d+\. DB::Exception: | \(version .*", "", " ".join(self.text.split())
         )
@@ -82,11 +82,11 @@ class Scratch:
     seeds: bool = False
     """The resize also runs the first stages of the contract test of seeding."""
     replacement: Replacement | None = None
-    """Set once it has."""
+    """Set once the resize has begun that test."""
     entrance: Endpoint | None = None
     """Set once a query from this machine has passed the endpoint."""
     own_addresses: list[str] = field(default_factory=list)
-    """Of this machine, as the ingress has seen them."""
+    """The addresses of this machine, as the ingress has seen them."""
 
     @property
     def name(self) -> str:
@@ -137,7 +137,7 @@ class Scratch:
         return self.send(target, statement, SQL_TIMEOUT_S)
 
     def ask_service(self, statement: str, timeout_s: float = SQL_TIMEOUT_S) -> Answer:
-        """On a new connection: through the endpoint if that works, else as `byoc sql` does."""
+        """Uses a new connection: through the endpoint if that works, else as `byoc sql` does."""
         if self.entrance is not None:
             return answer_of(self.entrance.post(statement, USER, self.password, timeout_s))
         target = find_target(self.cluster, self.view(), USER, lambda: self.password, stay=False)

@@ -32,7 +32,7 @@ class Nodes(StrEnum):
 @dataclass(frozen=True, kw_only=True)
 class Site:
     facts: Mapping[str, str]
-    """What the platform tells the controller."""
+    """The facts that the platform publishes for the controller."""
     nodes: Nodes
     has_monitoring: bool
 
@@ -67,7 +67,7 @@ def read_site(cluster: Cluster) -> Site:
 
 
 def kind_of(nodes: Sequence[Document]) -> Nodes:
-    """The address of the API server would not tell: that of a real one can be a local tunnel."""
+    """The API server's address proves nothing, since a real one can be behind a local tunnel."""
     systems = [((node.get("status") or {}).get("nodeInfo") or {}).get("osImage") for node in nodes]
     if any((system or "").startswith(PROCESS_NODE) for system in systems):
         return Nodes.LOCAL_PROCESSES

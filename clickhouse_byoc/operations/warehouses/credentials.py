@@ -1,4 +1,4 @@
-"""Gives a warehouse new credentials in place of those that are lost together with their copy."""
+"""Generates new credentials for a warehouse that has lost them together with their copy."""
 
 from __future__ import annotations
 

@@ -26,7 +26,7 @@ class KeeperRecovery:
     name: str
 
     def running_request(self) -> str | None:
-        """That of a recovery in progress, unless its new Keeper was lost as well."""
+        """Returns the request of a recovery in progress, unless its new Keeper was lost as well."""
         view = self.warehouses.get(self.name)
         recovery = view.recovery
         if recovery is None or not recovery.active:
@@ -57,7 +57,7 @@ class KeeperRecovery:
         return request
 
     def wait(self, request: str, timeout: timedelta, progress: Progress = no_progress) -> None:
-        """Until the services serve again."""
+        """Waits until the services serve again."""
 
         def state(view: WarehouseView) -> str:
             if view.recovery is None or view.recovery.request != request:

@@ -14,7 +14,7 @@ FOLDER = re.compile(r"(?:s3://)?([a-z0-9][a-z0-9.-]{1,61}[a-z0-9])(?:/([^*?$\x00
 
 @dataclass(frozen=True, kw_only=True)
 class Place:
-    """Says where a deployment runs."""
+    """Where a deployment runs."""
 
     name: str
     region: str
@@ -25,7 +25,7 @@ class Place:
 class Folder:
     bucket: str
     prefix: str
-    """Empty, or with a final slash."""
+    """The prefix is empty or ends with a slash."""
 
     @classmethod
     def parse(cls, text: str) -> Folder:
@@ -48,7 +48,7 @@ class RoleRequest:
     account: str | None = None
     """Where the role is created; the deployment's account by default."""
     name: str | None = None
-    """The end of the role's name; those of the deployment and the warehouse by default."""
+    """The end of the role's name. The default is the warehouse's and the deployment's names."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -60,6 +60,6 @@ class BucketRole:
     trust_policy: Document
     access_policy: Document
     commands: tuple[str, ...]
-    """They create the role, in a POSIX shell."""
+    """POSIX shell commands that create the role."""
     query: str
-    """Lists files with the role."""
+    """A query that lists files with the role."""

@@ -36,8 +36,10 @@ def record_result(cluster: Cluster, pair: Pair, result: Result) -> None:
 
 
 def seeding_obstacle(warehouses: Warehouses, name: str) -> str:
-    """Why new replicas of the present version would copy the data. Empty if they would not, or if
-    the warehouse has no version yet."""
+    """Returns why new replicas of the current version would copy the data.
+
+    Returns "" if they would not, or if the warehouse has no version yet.
+    """
     services = Services(cluster=warehouses.cluster, namespace=warehouses.namespace).all()
     reported = [each.version for each in services if each.warehouse == name]
     versions = [each for each in (*reported, warehouses.get(name).version) if each != UNKNOWN]

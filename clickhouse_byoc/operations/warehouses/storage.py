@@ -44,7 +44,7 @@ class WarehouseStorage:
         self.warehouses.change(self.name, {"garbage": choice})
 
     def request_pass(self) -> str:
-        """It may delete, like any other. Returns the token with which the controller answers."""
+        """Like any pass, it may delete. Returns the token that the controller answers with."""
         if self.read()[0].garbage is Garbage.IGNORE:
             raise InvalidRequestError(
                 f"The collector ignores {self.name}.",
@@ -97,7 +97,7 @@ class WarehouseStorage:
 
     @contextmanager
     def bucket(self) -> Iterator[tuple[DataBucket, Layout]]:
-        """With the cloud credentials of this process."""
+        """Opens the data bucket, by default with the cloud credentials of this process."""
         warehouse, _ = self.read()
         facts = self.warehouses.cluster.get(CONFIG_MAP, FACTS, SYSTEM_NAMESPACE).get("data") or {}
         name = warehouse.data_bucket or facts.get("data_bucket", "")
@@ -125,7 +125,7 @@ def require_examined(warehouse: Warehouse) -> None:
 
 
 def describe_pass(status: StorageStatus) -> str:
-    """Empty between passes, if the last one ended well."""
+    """Returns "" between passes, unless the last one had a problem."""
     if status.current is None:
         return status.problem
     if status.current.lists:

@@ -17,7 +17,7 @@ from clickhouse_byoc.operations.warehouses.warehouses import Warehouses
 MIN_VOLUME_GIB = 4
 """The smallest Hyperdisk."""
 DATA_PERCENT = 80
-"""Of a volume that holds the data. Merges need the rest."""
+"""The share of a volume that data may fill. Merges need the rest."""
 
 
 def check_packable(warehouse: Warehouse) -> None:
@@ -49,7 +49,7 @@ def change_volume(
     grows: bool | None = None,
     throughput: Throughput | None = None,
 ) -> Volume:
-    """What is None stays as it is. New replicas replace those whose volume changes."""
+    """None leaves a setting unchanged. New replicas replace those whose volume changes."""
     document = warehouses.document(name)
     warehouse = warehouse_from(document)
     before = warehouse.volume

@@ -95,7 +95,7 @@ class UpgradePreview:
     """Whether the deployment knows the version. For others, nobody has checked that an image
     exists."""
     starts_at: datetime | None
-    """When the maintenance window opens. None: at once."""
+    """The time at which the maintenance window opens. None means at once."""
 
 
 def read_offer(cluster: Cluster) -> Deployment:
@@ -203,7 +203,7 @@ def view_of(warehouse: Document, status: Document, services: Sequence[Document])
 
 
 def runs(service: Document, image: str | None) -> bool:
-    """True if all replicas run this image and no change is in progress."""
+    """Returns whether all replicas run this image and no change is in progress."""
     view = service_view(service)
     return view.phase in RESTING_PHASES or (follows(service, image) and is_running(view))
 
@@ -214,7 +214,7 @@ def problem_of(service: Document, image: str | None) -> str:
 
 
 def follows(service: Document, image: str | None) -> bool:
-    """True if the controller is applying this image or has finished."""
+    """Returns whether the controller is applying this image or has finished."""
     return bool((service.get("status") or {}).get("image") == image)
 
 

@@ -136,7 +136,7 @@ def advice_for(
 
 
 def is_observed(document: ReadOnlyDocument) -> bool:
-    """True if the controller has seen the latest spec."""
+    """Returns whether the controller has seen the latest spec."""
     seen: int = (document.get("status") or {}).get("observedGeneration", 0)
     return seen >= int(document["metadata"].get("generation", 1))
 

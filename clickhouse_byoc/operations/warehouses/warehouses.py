@@ -209,7 +209,7 @@ def ready_or_refused(view: WarehouseView) -> bool:
 
 
 def refusal(view: WarehouseView) -> str | None:
-    """Why the controller rejected this warehouse, if it did."""
+    """Returns why the controller rejected this warehouse, if it did."""
     found = (each.message for each in view.conditions if (each.type, each.status) == NOT_ACCEPTED)
     return next(found, None)
 

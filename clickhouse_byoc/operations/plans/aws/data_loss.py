@@ -83,7 +83,7 @@ EXPIRIES = {
 
 
 def earlier_expiry(step: Step) -> Iterator[str]:
-    """Rules that now expire objects earlier."""
+    """Yields the rules that now expire objects earlier."""
     was, will = lifecycle(step.old), lifecycle(step.new)
     for key, days in sorted(will.items()):
         if is_shorter_retention(was.get(key), days):

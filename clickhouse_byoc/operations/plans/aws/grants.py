@@ -23,7 +23,7 @@ from clickhouse_byoc.operations.plans.steps import Props, Step, as_list, mapping
 
 
 def document(path: str, holder: str, named: str, step: Step, props: Props) -> Iterator[Grant]:
-    """A resource with a policy document as a property."""
+    """Reads the grants of a resource that has a policy document as a property."""
     content = value_at(props, path)
     if not content:
         return
@@ -91,7 +91,7 @@ def last_part(name: str) -> str:
 
 
 def changed_boundary(step: Step) -> Iterator[str]:
-    """Only which policy is the boundary. The policies themselves are compared as grants."""
+    """Checks only which policy is the boundary. The policies' contents are compared as grants."""
     was, will = step.old.get("permissionsBoundary"), step.new.get("permissionsBoundary")
     if was and step.new and was != will:
         yield f"its boundary changes from `{was}` to `{will or 'none'}`"

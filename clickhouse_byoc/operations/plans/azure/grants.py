@@ -28,7 +28,7 @@ KINDS = (("actions", "notActions", ""), ("dataActions", "notDataActions", "data"
 
 
 def assignment(step: Step, props: Props) -> Iterator[Grant]:
-    """One role for one principal, on a scope and everything below it."""
+    """Reads a grant of one role to one principal, on a scope and everything below it."""
     role = props.get("roleDefinitionName") or props.get("roleDefinitionId")
     expression = props.get("condition")
     condition = Condition(operator="Equals", key="the condition", values=(value_text(expression),))
@@ -41,7 +41,7 @@ def assignment(step: Step, props: Props) -> Iterator[Grant]:
 
 
 def role_name(role: str) -> str:
-    """Reviewers cannot tell the ID of Owner from that of Reader."""
+    """Names known roles, because reviewers cannot tell the ID of Owner from that of Reader."""
     return ROLE_NAMES.get(last_name(role).lower(), last_name(role))
 
 

@@ -17,7 +17,7 @@ from clickhouse_byoc.operations.plans.steps import Props, Step, as_list, value_a
 
 
 def member(kind: str, path: str, step: Step, props: Props) -> Iterator[Grant]:
-    """One role for one principal, on the resource that `path` names."""
+    """Reads a grant of one role to one principal, on the resource that `path` names."""
     expression = value_at(props, "condition.expression")
     condition = Condition(operator="Equals", key="the condition", values=(value_text(expression),))
     right = Right(

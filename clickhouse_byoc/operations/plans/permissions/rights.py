@@ -36,7 +36,7 @@ class Right:
 
 
 def includes(wide: Right, narrow: Right) -> bool:
-    """True if `wide` includes `narrow`."""
+    """Returns whether `wide` includes `narrow`."""
     if wide == narrow:
         return True
     if wide.excepts or narrow.excepts or wide.allows != narrow.allows:
@@ -52,7 +52,7 @@ def includes(wide: Right, narrow: Right) -> bool:
 
 
 def is_weaker(asked: Condition, met: Condition) -> bool:
-    """True if every request that meets `met` also meets `asked`."""
+    """Returns whether every request that meets `met` also meets `asked`."""
     if asked == met:
         return True
     if (asked.operator, asked.key.lower()) != (met.operator, met.key.lower()):

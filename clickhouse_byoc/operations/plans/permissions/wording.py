@@ -39,7 +39,7 @@ class Sentence:
 
 
 def sentences(change: PermissionChange) -> list[Sentence]:
-    """New permissions first."""
+    """Lists new permissions first."""
     parts = (
         ("may now", change.added, True),
         ("is no longer denied", change.no_longer_denied, True),

@@ -18,7 +18,7 @@ MAX_PHRASES = 4
 
 
 class RiskCategory(StrEnum):
-    """In the summary's order."""
+    """The categories of risk, in the order of the summary."""
 
     DATA = "data"
     PERMISSIONS = "permissions"

@@ -67,7 +67,7 @@ def judge_alert(names: list[str]) -> Verdict:
 
 @dataclass(frozen=True, kw_only=True)
 class Delivery:
-    """Requests by integration, since the test alert was raised."""
+    """Requests per integration since the test alert was raised."""
 
     receivers: tuple[str, ...]
     requests: Mapping[str, float] = field(default_factory=dict)
@@ -108,7 +108,7 @@ def has_tried_all(seen: Delivery) -> bool:
 
 
 def raise_alert(client: httpx.Client, run: str, lifetime: timedelta) -> None:
-    """By the server's clock: if that of this machine is behind, the alert would have ended."""
+    """Uses the server's clock: if this machine's is behind, the alert would already have ended."""
     now = parsedate_to_datetime(client.get("/-/ready").raise_for_status().headers["Date"])
     alert = {
         "labels": {"alertname": TEST_ALERT, "severity": "none", "warehouse": run},

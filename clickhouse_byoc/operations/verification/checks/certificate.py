@@ -21,7 +21,7 @@ from clickhouse_byoc.operations.verification.site import Site
 
 MIN_VALIDITY = timedelta(days=7)
 NAME_TIMEOUT = ISSUANCE_TIMEOUT = timedelta(minutes=3)
-"""Right after `byoc up`, records and the certificate can still be on their way."""
+"""Right after `byoc up`, the DNS records and the certificate may not be ready yet."""
 BALANCERS = "`kubectl -n byoc-ingress describe services` shows the load balancers and their events."
 RECORDS = (
     "Check that the domain is delegated to its zone, and that the zone has a wildcard record for"
@@ -39,7 +39,7 @@ class Balancer:
 
 
 def balancer_of(services: Sequence[Document]) -> Balancer:
-    """The one that the advertised host names lead to."""
+    """Returns the load balancer that the advertised host names lead to."""
     by_name = {each["metadata"]["name"]: each for each in services}
     found = by_name.get(PUBLIC_BALANCER) or by_name.get(PRIVATE_BALANCER) or {}
     given = ((found.get("status") or {}).get("loadBalancer") or {}).get("ingress")

@@ -1,4 +1,4 @@
-"""What every check consists of."""
+"""The definition of a check."""
 
 from __future__ import annotations
 
@@ -21,12 +21,12 @@ class Check(Generic[Seen]):
     observe: Callable[[Scratch], Seen]
     judge: Callable[[Seen], Verdict]
     remedy: str
-    """For an error while observing."""
+    """The remedy for an error while observing."""
     needs: tuple[str, ...] = ("start",)
     obstacle: Callable[[Site], str] = lambda site: ""
-    """Why a deployment cannot show this; empty if it can."""
+    """Returns why the check cannot run in a deployment, or "" if it can."""
     rights: tuple[Right, ...] = ()
-    """What only this check needs. The others run without them."""
+    """The rights that only this check needs. The other checks run without them."""
 
     def run(self, scratch: Scratch) -> Verdict:
         try:

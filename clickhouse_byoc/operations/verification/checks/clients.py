@@ -39,7 +39,7 @@ class Visit:
 
     @property
     def refused_address(self) -> str:
-        """The ingress tells a refused client its address, so no other server has to be asked."""
+        """The ingress reports the address to a refused client, so no other server is needed."""
         found = REFUSAL.search(self.https.text)
         return found[1] if found else ""
 

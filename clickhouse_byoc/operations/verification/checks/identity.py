@@ -31,7 +31,7 @@ READ_SIGNATURES = f"SELECT count() FROM file('{signer.FOLDER}/*', 'LineAsString'
 DATABASE_ACCESS_DENIED, PATH_ACCESS_DENIED = 291, 481
 FILE_DENIALS = (DATABASE_ACCESS_DENIED, PATH_ACCESS_DENIED, ACCESS_DENIED)
 IDENTITY_SETTINGS = ("use_environment_credentials", "http_client")
-"""With these, a disk asks for the identity of its pod."""
+"""These settings make a disk ask for the identity of its pod."""
 EXPOSURE_WARNING = "Until then, anyone with the grant S3 can read the data of all warehouses."
 
 
@@ -71,23 +71,23 @@ def variables_of(containers: Iterable[Document]) -> set[str]:
 
 @dataclass(frozen=True, kw_only=True)
 class Signatures:
-    """On a cloud where the server has only signatures for its buckets."""
+    """The observation on a cloud where the server has only signatures for its buckets."""
 
     has_identity: bool
     reading: Answer
-    """Of the files with the signatures, by the user `default`."""
+    """The result of reading the signature files as the user `default`."""
 
 
 @dataclass(frozen=True, kw_only=True)
 class Attempts:
-    """Of the user `default`, who has every grant."""
+    """Attempts to use the replica's identity as the user `default`, who has every grant."""
 
     lifting: Answer
-    """To change the setting that keeps the identity from queries."""
+    """The result of changing the setting that keeps queries from using the identity."""
     listings: tuple[Answer, ...]
-    """Of the replica's own folder in the bucket: without credentials, and asking for the pod's."""
+    """Listings of the replica's folder in the bucket: without credentials, and with the pod's."""
     reading: Answer | None = None
-    """Of the files with the keys, if the disks have keys instead of an identity."""
+    """The result of reading the key files, if the disks have keys instead of an identity."""
 
 
 def observe_attempts(scratch: Scratch) -> Attempts | Signatures:

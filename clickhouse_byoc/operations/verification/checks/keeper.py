@@ -29,7 +29,7 @@ REMEDY = (
 @dataclass(frozen=True, kw_only=True)
 class MemberReplacement:
     rows: Answer
-    """On the second replica. The first has written one row before the loss, and one after it."""
+    """The rows on the second replica. The first wrote one before the loss and one after it."""
 
 
 def observe_replacement(scratch: Scratch) -> MemberReplacement:

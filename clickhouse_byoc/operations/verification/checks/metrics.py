@@ -25,7 +25,7 @@ SERIES = {
 DOWN_TARGETS_QUERY = (
     'count by (job, app) (max_over_time(up{warehouse=""}[1m]) == 0 and up offset 2m)'
 )
-"""Not the pods of other warehouses, nor a node that has just been added."""
+"""Ignores the pods of other warehouses, and nodes that have just been added."""
 TARGETS = (
     "Check the pods with `byoc status`, and the network policies with `byoc drift`. Prometheus"
     " shows the error of each target: docs/monitoring.md."
@@ -35,7 +35,7 @@ TARGETS = (
 @dataclass(frozen=True, kw_only=True)
 class ScrapeResult:
     series: Mapping[str, int]
-    """How many each source has."""
+    """The number of series from each source."""
     down: tuple[str, ...] = ()
 
 

@@ -28,8 +28,9 @@ from clickhouse_byoc.operations.verification.site import Nodes, Site
 from clickhouse_byoc.warehouses.server.statements import literal
 
 OPEN, CLOSED_INBOUND, CLOSED_OUTBOUND = 9701, 9702, 9703
-"""Nothing listens on them. A policy opens the first in both directions, and each of the others in
-one, so that only the other direction can drop a connection."""
+"""Nothing listens on these ports. A policy opens the first in both directions, and each of the
+others in one, so that only the other direction can drop a connection.
+"""
 DNS_PORT = 53
 """Closed like `CLOSED_OUTBOUND`, unless a policy allows it to more than the cluster's resolvers."""
 CONNECT_TIMEOUT_S = 4
@@ -83,7 +84,7 @@ def observe_dns(scratch: Scratch) -> dict[str, Answer]:
 
 
 def judge_dns(answers: dict[str, Answer]) -> Verdict:
-    """A connection that is refused or dropped had an address."""
+    """A refused or dropped connection shows that the name resolved."""
     for name, answer in answers.items():
         if reachability_of(answer) in (Reachability.UNRESOLVED, Reachability.UNKNOWN):
             return failed(f"A replica cannot resolve {name}: {answer.error}", DNS)
@@ -96,7 +97,7 @@ class Paths:
     """Shows that the run's policy is in effect, and that nothing else drops connections."""
     closed: Answer
     dns_port: Answer | None = None
-    """Only tried outbound."""
+    """This port is only tried outbound."""
 
 
 def observe_paths(scratch: Scratch, closed_port: int) -> Paths:
@@ -116,7 +117,7 @@ def observe_paths(scratch: Scratch, closed_port: int) -> Paths:
 
 
 def probe_policy(run: str) -> Document:
-    """Between the replicas of the scratch service, and no other pods."""
+    """Returns a policy that applies only between the replicas of the scratch service."""
     own = {"podSelector": {"matchLabels": {WAREHOUSE_LABEL: run, SERVICE_LABEL: run}}}
 
     def ports(*numbers: int) -> list[Document]:
@@ -179,7 +180,7 @@ OUTBOUND = policy_check("outbound", CLOSED_OUTBOUND)
 
 
 def record_enforcement(cluster: Cluster, results: Sequence[CheckResult]) -> None:
-    """For `byoc status`. A check that failed for another reason shows nothing about the cluster."""
+    """Records the result for `byoc status`, unless the checks failed for an unrelated reason."""
     own = [each for each in results if each.check in (INBOUND.name, OUTBOUND.name)]
     is_enforced = [each.status for each in own] == [Status.OK, Status.OK]
     if not is_enforced and not any(UNENFORCED in each.message for each in own):

@@ -15,7 +15,7 @@ from clickhouse_byoc.operations.verification.scratch import Answer, Scratch
 from clickhouse_byoc.warehouses.manifests.signer import SCRATCH_LIFETIME_S, SHORT_LIVED
 
 MIN_UPTIME_S = SCRATCH_LIFETIME_S + 15
-"""By then, the signature with which a server started has ended, also on the storage's clock."""
+"""By then, the signature with which a server started has expired, also by the storage's clock."""
 REMEDY = (
     "Servers would lose access to their data 6 days after their start, unless you restart them."
     " `--report FILE` saves their logs: look for errors of the signer and of ConfigReloader."

@@ -24,7 +24,7 @@ TABLE, BATCH_ROWS = "load", 1_000
 PAUSE_S = 0.5
 REPORT = "Run again with `--report FILE`, and send the file to the maintainers."
 SIGNS_OF_NO_ROOM = (f"{State.SCHEDULE} (", "nodes are available")
-"""From the controller and from the scheduler. Either can be the first to report it."""
+"""These come from the controller and from the scheduler. Either can be the first to report it."""
 
 
 @dataclass(kw_only=True)
@@ -43,7 +43,7 @@ class Resize:
     """Why the resize did not end; empty if it did."""
     reached: Size | None = None
     rows: Mapping[int, int] = field(default_factory=dict)
-    """Of each batch, afterwards."""
+    """The number of rows of each batch after the resize."""
     peak_gib: int = 0
 
 

@@ -55,7 +55,7 @@ def observe_upgrade(scratch: Scratch) -> SeedingOutcome | Verdict:
 
 
 def replace_replicas(scratch: Scratch, image: str = "") -> Replacement:
-    """In one change, and with the smallest size. Keeper keeps its version."""
+    """Replaces the replicas in one change, at the smallest size. Keeper keeps its version."""
 
     def change(service: Document) -> Document:
         size = resize_request(FIRST_SIZE.replicas, Memory(now=FIRST_SIZE.memory_gib))
@@ -99,7 +99,7 @@ def record_outcome(
 
 
 def drop_tables(replacement: Replacement) -> None:
-    """If that fails, the later checks say why."""
+    """Ignores a failure, because the later checks report its cause."""
     with suppress(OperationError):
         replica = replacement.scratch.wait_until_running().replicas[0]
         replacement.trial.drop_tables(replica.rid)

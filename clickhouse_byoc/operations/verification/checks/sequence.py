@@ -76,8 +76,10 @@ def checks_besides(wanted: Collection[str]) -> set[str]:
 def skip_reason(
     check: Check[Any], site: Site, skipped: Collection[str], earlier: Mapping[str, Status]
 ) -> str:
-    """Empty if the check can run. `earlier` lacks those that the deployment cannot show, which
-    hold up no other."""
+    """Returns "" if the check can run.
+
+    `earlier` lacks the checks that cannot run in this deployment, which block no others.
+    """
     if obstacle := check.obstacle(site):
         return obstacle
     if check.name in skipped:

@@ -60,7 +60,7 @@ class Start:
     problem: str = ""
     """Empty if the service runs."""
     clues: tuple[str, ...] = ()
-    """From the status of its warehouse, and the status and logs of its pods."""
+    """Clues from the warehouse's status, and from the status and logs of its pods."""
     identity_remedy: str = ""
     peak_gib: int = 0
 

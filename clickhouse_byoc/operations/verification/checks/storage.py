@@ -1,4 +1,4 @@
-"""Rows go to the data bucket, and come back from it."""
+"""Rows are written to the data bucket and read back from it."""
 
 # ruff: noqa: S608 - statements consist of constants and quoted literals
 

@@ -42,7 +42,7 @@ class Replacement:
     error: OperationError | None = None
 
     def prepare(self, new_image: str = "") -> None:
-        """Before the change is requested. Without an image, the new replicas have the same."""
+        """Call it before requesting the change. By default, the new replicas keep the image."""
         with self.keeping_error():
             image = image_of_service(self.scratch)
             version = self.trial.ask(self.trial.old[0], "SELECT version()")
@@ -51,7 +51,7 @@ class Replacement:
             self.trial.prepare()
 
     def accompany(self) -> None:
-        """From the request until the new servers have started."""
+        """Runs the stages between the request and the start of the new servers."""
         if self.error:
             return
         with self.keeping_error():

@@ -22,7 +22,7 @@ Ask = Callable[[str, str], str]
 """Runs a statement on the replica with this id. Raises OperationError."""
 
 AGREEMENT_TIMEOUT = timedelta(seconds=30)
-"""For replicas that have nothing left to fetch."""
+"""The timeout for replicas that have nothing left to fetch."""
 OBJECTS = "FROM system.remote_data_paths WHERE disk_name LIKE '%objects'"
 BEHIND_ON_ALTERS = "not up to date with common metadata"
 BREACHES = re.compile(
@@ -57,7 +57,7 @@ class Trial:
     """The checksum of each table on the old replicas, after their last change."""
     expected_after_alter: Mapping[str, str] = field(default_factory=dict)
     old_objects: set[str] = field(default_factory=set)
-    """Those of the old replicas when the seeds were packed. Not every key names its writer."""
+    """The old replicas' objects when the seeds were packed. Not every key names its writer."""
 
     @property
     def changed_on_source(self) -> list[str]:
@@ -132,7 +132,7 @@ class Trial:
             self.after_start()
 
     def drop_tables(self, rid: str) -> None:
-        """Later checks would back up, restore and load them all."""
+        """Otherwise later checks would back up, restore and load all these tables."""
         tables = [*self.cases, *self.changed_on_source, *self.changed_on_seeded]
         for name in self.existing(rid, [known.VIEW, known.EARLIER, *tables]):
             self.run(rid, name, ["DROP TABLE {t} SYNC"])
@@ -213,7 +213,7 @@ class Trial:
                 raise BreachError(f"CHECK TABLE finds a broken part of {name} on replica {rid}.")
 
     def await_removal(self, rid: str, tables: Collection[str]) -> None:
-        """Until the replica has made all changes, and has removed the parts that they replace."""
+        """Waits until the replica has applied all changes and removed the replaced parts."""
         self.await_mutations(rid, tables)
         for name in tables:
             self.run(rid, name, ["SYSTEM SYNC REPLICA {t}"])
@@ -232,7 +232,7 @@ class Trial:
         )
 
     def checksums(self, rid: str, tables: Iterable[str], columns: str = "*") -> dict[str, str]:
-        """Of text, because a hash of the values is NULL if one is, and fails for some types."""
+        """Hashes rows as text: a hash of the values is NULL if one is, and fails for some types."""
         each = " UNION ALL ".join(
             f"SELECT {literal(name)}, count(), sum(cityHash64(row)) FROM"
             f" (SELECT toString(tuple({columns})) AS row FROM {identifier(name)})"
