@@ -53,8 +53,10 @@ def access_requests_of(stack: str | None) -> AccessRequests:
 
 
 def connect(stack: str | None) -> Cluster:
-    """Without the name of a stack or a deployment: KUBECONFIG, then the local cloud, then the
-    selected stack."""
+    """Connects to the cluster of the named stack or deployment.
+
+    Without a name, it tries KUBECONFIG, then the local cloud, then the selected stack.
+    """
     if os.environ.get(DEPLOYMENT_VARIABLE):
         return cluster_of_stack(stack)
     local = find_local_environment(Path.cwd())
@@ -91,8 +93,9 @@ class RecordedStack:
 
 
 def read_stack(stack: str | None, modules: Sequence[str] = ()) -> RecordedStack:
-    """While Pulumi exports the state, imports the modules and what `connect_with_token` needs,
-    which takes about as long."""
+    """Imports `modules` and what `connect_with_token` needs while Pulumi exports the state, because
+    both take about equally long.
+    """
     from concurrent.futures import ThreadPoolExecutor
 
     from clickhouse_byoc.cli.stack import choose_and_export

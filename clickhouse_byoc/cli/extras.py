@@ -9,7 +9,7 @@ from clickhouse_byoc.errors import OperationError
 
 
 def missing_extra(module: str) -> OperationError | None:
-    """The error that says what to install; None if no extra provides the module."""
+    """Returns an error that names the extra to install, or None if no extra has the module."""
     name = module.partition(".")[0]
     for extra, requirements in extras().items():
         if any(re.split(r"[^\w.-]", each)[0] in (name, f"{name}-cffi") for each in requirements):

@@ -17,14 +17,14 @@ from clickhouse_byoc.common.clouds import DEFAULT_CLOUD, Cloud, CloudPart, impor
 
 COMMAND = "kube-token"
 CLOUD_OPTIONS = {"--google": Cloud.GCP, "--azure": Cloud.AZURE, "--context": Cloud.KUBERNETES}
-"""Kubeconfigs select the cloud with these. Without one, it is the default cloud."""
+"""Kubeconfigs select the cloud with these options. Without one, the default cloud applies."""
 LIFETIMES = {Cloud.AZURE: timedelta(minutes=4)}
 """How long a client may keep a token. `az` hands out its cached one until five minutes are left."""
 NAMES_CLOUD = re.compile(rf"cloud\W+({'|'.join(Cloud)})\b")
 
 
 class Tokens(Protocol):
-    """The module of a cloud."""
+    """The interface of each cloud's token module."""
 
     def token(self, arguments: Sequence[str]) -> str | dict[str, str]:
         """Returns a bearer token, or the whole status of an ExecCredential."""
@@ -69,8 +69,10 @@ def preload(folder: Path, stack: str | None) -> None:
 
 
 def first_token(kubeconfig: str) -> str | None:
-    """None if the kubeconfig has another command, or if signing in fails. The client then runs the
-    command and reports its error."""
+    """Returns None if the kubeconfig has another command, or if signing in fails.
+
+    The client then runs the command and reports its error.
+    """
     try:
         [user] = json.loads(kubeconfig)["users"]
         command = user["user"]["exec"]

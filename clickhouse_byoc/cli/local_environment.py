@@ -24,7 +24,7 @@ def find_project(folder: Path) -> Path:
 
 
 def find_local_environment(folder: Path) -> dict[str, str] | None:
-    """None if no local cloud is running for the project that contains `folder`."""
+    """Returns None if no local cloud is running for the project that contains `folder`."""
     for candidate in (folder, *folder.parents):
         file = candidate / ENVIRONMENT_FILE
         if file.is_file():

@@ -32,7 +32,7 @@ def main() -> None:
 
 
 def exit_code_of(command: Callable[[], None]) -> int:
-    """Runs a command, which ends as it would under typer."""
+    """Runs a command and returns the exit code that it would have under typer."""
     from clickhouse_byoc.cli.errors import EXIT_FAILED, INTERRUPTED, exit_on_error
 
     try:

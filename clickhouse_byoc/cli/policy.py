@@ -131,7 +131,7 @@ def read_settings() -> Any:
 
 
 def settings_file() -> Path:
-    """That of the checkout, or of the current project of an installation."""
+    """Returns the current project's settings file if byoc is installed, else the checkout's."""
     from clickhouse_byoc.cli.errors import UsageError
     from clickhouse_byoc.cli.local_environment import find_project
     from clickhouse_byoc.common.folders import INSTALLED
@@ -144,7 +144,7 @@ def settings_file() -> Path:
 
 
 def show(report: Any, *, as_json: bool) -> None:
-    """Most severe first."""
+    """Prints the most severe results first."""
     from dataclasses import asdict
 
     from clickhouse_byoc.policies.rule import Severity

@@ -156,7 +156,7 @@ def figures_of(run: QueryRun) -> dict[str, str]:
 
 
 def printable(text: str) -> str:
-    """Other people wrote it, so it must not control the terminal."""
+    """Text that other people wrote must not be able to control the terminal."""
     return "\n".join(CONTROL_CHARACTER.sub(" ", line) for line in text.splitlines())
 
 

@@ -240,7 +240,7 @@ def command_of(found: typer.Typer) -> Any:
 
 
 def with_whole_summaries(group: Any) -> Any:
-    """A list of commands wraps the first sentence of each, where click would cut it off."""
+    """Makes command lists wrap each first sentence, where click would cut it off."""
     for command in getattr(group, "commands", {}).values():
         paragraph = " ".join((command.help or "").split("\n\n")[0].split())
         command.short_help = command.short_help or paragraph.split(". ")[0].rstrip(".") + "."

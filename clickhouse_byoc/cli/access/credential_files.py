@@ -32,6 +32,6 @@ def kubeconfig_note(kubeconfig: str) -> str | None:
 
 
 def client_config(sql: SqlCredentials) -> str:
-    """For `clickhouse client --config-file`. JSON is valid YAML."""
+    """Returns a file for `clickhouse client --config-file`. JSON is valid YAML."""
     host = sql.tailnet_host or sql.host  # both work inside the cluster
     return json.dumps({"host": host, "user": sql.user, "password": sql.password}) + "\n"

@@ -35,7 +35,7 @@ def preload() -> None:
 
 @cache
 def data_loader() -> Any:
-    """Keeps the files that it has read."""
+    """Returns a shared loader, which caches the files that it has read."""
     from botocore.loaders import create_loader
 
     return create_loader(os.environ.get("AWS_DATA_PATH"))

@@ -1,4 +1,4 @@
-"""`byoc backup restore | activate | drill`: a warehouse from a backup, for good or as a test."""
+"""`byoc backup restore | activate | drill`: restore a warehouse, permanently or as a test."""
 
 from __future__ import annotations
 

@@ -25,7 +25,7 @@ UNREADABLE = [
     *(each for cloud in CLOUDS for each in cloud.unreadable),
 ]
 UNSEEN = [f"**{type_}::**" for type_ in UNREADABLE]
-"""Skipped with the read-only role, which cannot read secrets or list objects."""
+"""Drift checks with the read-only role skip these, since it cannot read secrets or list objects."""
 
 
 def drift(stack: StackOption = None, out: OutOption = OUT) -> None:

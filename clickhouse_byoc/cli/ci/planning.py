@@ -42,7 +42,7 @@ DEFAULT_PACK = "policies"
 
 @dataclass(kw_only=True)
 class PreviewEvents:
-    """What the events reported. The engine repeats events when it plans a replacement."""
+    """The collected events of a preview. The engine repeats events when it plans a replacement."""
 
     steps: dict[tuple[str, str], Step] = field(default_factory=dict)
     policies: dict[PolicyResult, None] = field(default_factory=dict)

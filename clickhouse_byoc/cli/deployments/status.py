@@ -145,7 +145,7 @@ def print_cluster(cluster: ClusterState) -> None:
 
 
 def print_problems(cluster: ClusterState) -> None:
-    """Not in a table, whose columns would break the commands in the messages."""
+    """Prints plain lines, because table columns would break the commands in the messages."""
     found = [
         *((f"warehouse {each.name}", each.problems) for each in cluster.warehouses or ()),
         *((f"service {each.name}", each.problems) for each in cluster.services or ()),

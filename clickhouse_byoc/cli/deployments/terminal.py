@@ -1,4 +1,4 @@
-"""Shows operations on a deployment in a terminal, asks there, and handles Ctrl-C."""
+"""Shows operations on a deployment in a terminal, prompts the user, and handles Ctrl-C."""
 
 from __future__ import annotations
 

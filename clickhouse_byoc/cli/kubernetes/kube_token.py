@@ -18,7 +18,7 @@ KEY = re.compile(
     r"-----BEGIN [A-Z ]*PRIVATE KEY-----.*?-----END [A-Z ]*PRIVATE KEY-----", re.DOTALL
 )
 LIFETIME = timedelta(minutes=10)
-"""Clients then ask again, and notice a changed kubeconfig."""
+"""Clients ask again after this time, and so notice a changed kubeconfig."""
 
 
 def token(arguments: Sequence[str]) -> dict[str, str]:

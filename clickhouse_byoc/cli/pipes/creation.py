@@ -1,4 +1,4 @@
-"""What `byoc pipe create` does for every kind of source."""
+"""The steps of `byoc pipe create` that all kinds of source share."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 
 def without_empty(fields: Mapping[str, Any]) -> Document:
-    """Options that were not given have the defaults of the object."""
+    """Drops options that were not given, so that the object's defaults apply."""
     return {name: value for name, value in fields.items() if value not in (None, "", [], {})}
 
 
@@ -85,7 +85,7 @@ def create_pipe(
     timeout_minutes: int | None,
     as_json: bool,
 ) -> None:
-    """Does not wait without a timeout."""
+    """Waits for the pipe only if a timeout is given."""
     from clickhouse_byoc.operations.pipes.pipes import NewPipe
 
     pipes.create(NewPipe(name=name, spec=spec, credentials=credentials))
@@ -93,7 +93,7 @@ def create_pipe(
 
 
 def report_outcome(pipes: Pipes, name: str, *, timeout_minutes: int | None, as_json: bool) -> None:
-    """Waits until the pipe reads or rests; for one that loads its files once, until its end."""
+    """Waits until the pipe is reading or idle, or until a one-time load has ended."""
     from clickhouse_byoc.cli.pipes.tables import print_pipe
     from clickhouse_byoc.cli.waiting import progress_lines
     from clickhouse_byoc.operations.pipes.pipes import is_done

@@ -17,7 +17,7 @@ MULTILINE = ("certificate", "private_key")
 def find_credentials(
     keys: Iterable[str], given: Mapping[str, str | None] | None = None
 ) -> dict[str, str]:
-    """`given` has those that options have provided."""
+    """`given` holds the credentials that came from options."""
     return {str(key): (given or {}).get(key) or find_credential(key) for key in keys}
 
 

@@ -52,7 +52,7 @@ def row(reading: PanelReading) -> tuple[str, str, str]:
 
 
 def part(name: str, reading: PanelReading) -> str:
-    """One value, or the range of those of all replicas."""
+    """Formats one value, or the range of the values across replicas."""
     values = sorted(figure.value for figure in reading.figures if figure.name == name)
     least, most = (amount(value, reading.unit) for value in (values[0], values[-1]))
     return f"{name} {least}" if least == most else f"{name} {least} to {most}"

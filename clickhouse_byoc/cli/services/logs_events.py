@@ -109,7 +109,7 @@ def log_lines(cluster: Cluster, rid: str, pod: Document, tail: int, follow: bool
 
 
 def print_found(logs: ServiceLogs, query: LogQuery, *, follow: bool) -> None:
-    """With the time of each line, because those of several replicas are mixed."""
+    """Prints each line with its time, because the lines of several replicas are interleaved."""
     found = logs.search(query, say)
     if not found and not follow:
         say(f"No lines in the logs of {logs.view.name} match.")

@@ -66,7 +66,7 @@ def print_warehouses(warehouses: Sequence[WarehouseView]) -> None:
 
 
 def print_replicas(replicas: Sequence[tuple[str, ReplicaView]]) -> None:
-    """Each replica comes with the name of its service."""
+    """Takes pairs of a service name and a replica."""
     columns = ["service", "replica", "phase", "serving", "size", "pod", "address", "reason"]
     print_table(
         [column(title) for title in columns],

@@ -61,7 +61,7 @@ def usual_step(samples: Samples) -> float:
 
 
 def resample(minutes: NDArray[np.int64], values: Floats, length: int, *, highest: bool) -> Floats:
-    """One value per minute, held until the next: the mean for CPU, the maximum for memory."""
+    """Returns one value per minute, the maximum or the mean. Gaps repeat the previous value."""
     found, first = np.unique(minutes, return_index=True)
     if highest:
         each = np.maximum.reduceat(values, first)

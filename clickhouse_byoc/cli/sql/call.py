@@ -32,7 +32,7 @@ OPTIONS = {
     "--namespace": "namespace",
     "-n": "namespace",
 }
-"""Those with a value. `tests/control/cli/test_sql_call.py` compares both parsers."""
+"""Options that take a value. `tests/control/cli/test_sql_call.py` compares both parsers."""
 
 
 @dataclass(frozen=True)
@@ -50,7 +50,7 @@ class SqlCall:
 
 
 def usual_call(arguments: Sequence[str]) -> SqlCall | None:
-    """None for a command line that needs the full parser."""
+    """Returns None for a command line that needs the full parser."""
     options: dict[str, Any] = {"stack": os.environ.get("BYOC_STACK") or None}
     plain: list[Any] = []
     words = iter(arguments)
@@ -82,7 +82,7 @@ def run(call: SqlCall) -> None:
     found = wanted(call.query, call.rows)
     with RowSource(found, file=call.rows, stdin=call.query not in (None, STDIN)) as source:
         cluster = connect(call.stack)
-        # Only now, so that httpx is imported while Pulumi exports the state.
+        # Imported late, so that httpx loads while Pulumi exports the state.
         from clickhouse_byoc.cli.sql.password import password
         from clickhouse_byoc.cli.sql.session import send_all
         from clickhouse_byoc.contract.serving_state import serving_state

@@ -91,7 +91,7 @@ def refuse_errors(response: httpx.Response) -> None:
 
 
 def received_nothing(response: httpx.Response) -> bool:
-    """True, for example, for a file with only a header."""
+    """This happens, for example, with a file that has only a header."""
     summary = json.loads(response.headers.get(SUMMARY_HEADER, "{}"))
     return bool(summary.get("read_rows") == "0")
 

@@ -26,8 +26,7 @@ if TYPE_CHECKING:
     from clickhouse_byoc.operations.sql.target import Target
 
 SESSION_TIMEOUT_S = 3600
-"""The longest that the server allows, since a user may page through one result before the next
-statement is sent."""
+"""The server's maximum, since a user may page through a result before the next statement."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -133,7 +132,7 @@ def send_steps(steps: Steps, step: Callable[[Form], Reply]) -> None:
 
 
 def place(statements: list[Statement], number: int) -> str:
-    """The statement that ended the call, and how many were not run."""
+    """Names the statement that ended the call, and says how many were not run."""
     total = len(statements)
     if total == 1:
         return ""

@@ -140,7 +140,7 @@ def terminal(*, quiet: bool) -> Iterator[Terminal]:
 
 
 def result_lines(result: CheckResult) -> list[str]:
-    """In a pipe, exactly one line. A terminal gets it wrapped, and the remedy below."""
+    """Returns one line for a pipe. For a terminal, it wraps the text and puts the remedy below."""
     status = typer.style(f"{result.status:<{STATUS_WIDTH}}", fg=COLOURS[result.status])
     lead = f"{status}  {result.check:<{NAME_WIDTH}}  "
     parts = [redact(result.message), *([f"Next: {result.remedy}"] if result.remedy else [])]

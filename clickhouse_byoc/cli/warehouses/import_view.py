@@ -58,7 +58,7 @@ def print_plan(plan: Plan, warehouse: str, *, activate: bool) -> None:
 
 
 def created(plan: Plan) -> list[tuple[str, str]]:
-    """Kind and name."""
+    """Returns the kind and name of each object that the import creates."""
     return [
         *(("database", name) for name in plan.databases),
         *((each.kind.lower(), each.name) for each in plan.definitions),
@@ -145,7 +145,7 @@ def some(partitions: list[str]) -> str:
 
 
 def plan_document(plan: Plan) -> dict[str, object]:
-    """Without definitions, which may hold secrets."""
+    """Omits definitions, which may hold secrets."""
     return {
         "source": plan.survey.source,
         "creates": [{"kind": kind, "name": name} for kind, name in created(plan)],

@@ -1,7 +1,7 @@
-"""What comments, summaries and artifacts say about failures and warnings.
+"""Chooses the text about failures and warnings for comments, summaries and artifacts.
 
-The text of the engine, a provider or a cloud can hold any value, so none of it is published. It
-only selects among our own sentences, and the log of the job shows it.
+Text from the engine, a provider or a cloud can hold any value, so none of it is published. It only
+selects among our own sentences, and appears in the job's log.
 """
 
 from collections.abc import Sequence
