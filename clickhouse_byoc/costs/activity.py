@@ -1,4 +1,4 @@
-"""What services have recently used, from the counters of their servers in Prometheus."""
+"""Reads the recent usage of services from their servers' counters in Prometheus."""
 
 from __future__ import annotations
 
@@ -39,7 +39,10 @@ JUST_STARTED_S = 120
 
 
 def read_activity(prometheus: Prometheus, storage: StorageType, hours: int) -> dict[str, Activity]:
-    """By service, since it or Prometheus exists if that is later. Raises MetricsError."""
+    """Returns the activity of each service, over fewer hours if it or Prometheus is newer.
+
+    Raises MetricsError.
+    """
     window = f"{hours}h"
     memory = f"max {BY_SERVICE} (byoc_service_allocated_memory_bytes)"
     wanted = f"max {BY_SERVICE} (byoc_service_replicas_wanted)"

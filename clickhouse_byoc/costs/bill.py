@@ -39,7 +39,7 @@ class Line:
     quantity: float
     unit: str
     usd: float
-    """For a month."""
+    """The monthly cost."""
     basis: Basis = Basis.COUNTED
     warehouse: str = ""
     service: str = ""
@@ -53,18 +53,18 @@ class Line:
 
 @dataclass(frozen=True, kw_only=True)
 class Activity:
-    """Of all replicas of a service, also of those that are gone."""
+    """The usage of all replicas of a service, including deleted ones."""
 
     hours: float
-    """How long it was observed."""
+    """How long the service was observed."""
     memory_gib: float = 0
-    """On average."""
+    """The average over those hours."""
     writes: float = 0
     reads: float = 0
     written_bytes: float = 0
     fetched_bytes: float = 0
     quiet_share: float = 0
-    """Of its hours, those without a query."""
+    """The share of the observed hours that had no query."""
 
     def per_month(self, amount: float) -> float:
         return amount * HOURS_PER_MONTH / self.hours
@@ -84,7 +84,7 @@ class WarehouseUse:
     services: Sequence[ServiceUse] = ()
     report: StorageReport | None = None
     estimated_bytes: int = 0
-    """In the bucket, until the collector has counted them."""
+    """An estimate of the bytes in the bucket, used until the collector has counted them."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -100,14 +100,14 @@ class DeploymentUse:
     warehouses: Sequence[WarehouseUse] = ()
     claims: Sequence[Claim] = ()
     backup_bytes: Mapping[str, int] = field(default_factory=dict)
-    """By warehouse, also a deleted one."""
+    """Backup sizes by warehouse, including deleted warehouses."""
     zones: int = 3
     node_memory_gib: float | None = None
     deleted_objects_days: int = 7
 
 
 MIN_COUNTED_HOURS = 1
-"""Memory is sampled once a minute, so a shorter average says less than the present size."""
+"""Memory is sampled once a minute, so a shorter average is less accurate than the current size."""
 
 
 def bill_lines(use: DeploymentUse, cloud: CloudRates, fee: Rates) -> list[Line]:

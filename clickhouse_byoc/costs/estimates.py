@@ -9,13 +9,13 @@ from clickhouse_byoc.contract.volume import Throughput, Volume
 from clickhouse_byoc.costs.prices import HOURS_PER_MONTH, CloudRates, Rates
 
 PLATFORM_MEMORY_GIB = 32
-"""Nodes of the platform's own programs."""
+"""Memory of the nodes that run the platform's own programs."""
 NEW_VOLUME = Volume(grows=True, throughput=Throughput.AUTO)
 
 
 @dataclass(frozen=True, kw_only=True)
 class Size:
-    """Bounds of a service. Equal ones mean a fixed size."""
+    """The size limits of a service. Equal limits mean a fixed size."""
 
     min_gib: int
     max_gib: int
@@ -24,7 +24,7 @@ class Size:
     sleeps: bool = False
     volume: Volume = NEW_VOLUME
     keeper: KeeperSize | None = None
-    """That of its warehouse, which counts for the primary."""
+    """The size of the warehouse's Keeper, whose cost is attributed to the primary."""
 
     @property
     def memory_gib(self) -> tuple[int, int]:
@@ -53,8 +53,10 @@ class HourlyCost:
 
 
 def cost_of_service(size: Size, cloud: CloudRates, fee: Rates) -> HourlyCost:
-    """Without stored data, requests and traffic, which depend on its use. Volumes and Keeper also
-    cost while it sleeps."""
+    """Excludes stored data, requests and traffic, which depend on usage.
+
+    Volumes and Keeper cost money even while the service sleeps.
+    """
     least, most = size.memory_gib
     keeper = keeper_hour(size.keeper, cloud) if size.keeper else 0
 
@@ -78,7 +80,7 @@ def keeper_hour(keeper: KeeperSize, cloud: CloudRates) -> float:
 
 
 def cost_of_deployment(zones: int, cloud: CloudRates) -> HourlyCost:
-    """Without services. Traffic, logs and load balancers are extra."""
+    """Excludes services, traffic, logs and load balancers."""
     hourly = (
         cloud.cluster_hour + zones * cloud.zone_hour + PLATFORM_MEMORY_GIB * cloud.memory_gib_hour
     )

@@ -80,13 +80,13 @@ class Prices(Section):
     fee: Rates = Rates()
 
     def rates(self, cloud: str, region: str) -> CloudRates | None:
-        """None if there are no prices for the cloud."""
+        """Returns None if there are no prices for the cloud."""
         prices = self.clouds.get(cloud)
         return None if prices is None else prices.regions.get(region, prices)
 
 
 def read_prices(file: Path | None = None) -> Prices:
-    """The product's own list prices without a file. Raises InvalidRequestError."""
+    """Returns the built-in list prices if no file is given. Raises InvalidRequestError."""
     listed = parse_prices(OWN_FILE)
     if file is None:
         return listed

@@ -12,7 +12,7 @@ from clickhouse_byoc.costs.bill import Item, Line, ServiceUse, WarehouseUse
 from clickhouse_byoc.costs.prices import CloudRates
 
 SAVED_BY_PACKING = 0.9
-"""Of the requests of small inserts: benchmarks/README.md."""
+"""The share of the requests of small inserts that packing saves; see benchmarks/README.md."""
 BATCH_SETTING, LONG_BATCH_MS, SAVED_BY_BATCHING = "async_insert_busy_timeout_max_ms", 1000, 0.8
 """At best, five inserts then make one part."""
 MIN_IDLE_HOURS, MIN_USD = 12, 1
@@ -21,7 +21,7 @@ MIN_IDLE_HOURS, MIN_USD = 12, 1
 @dataclass(frozen=True, kw_only=True)
 class Saving:
     usd: float
-    """For a month, at most."""
+    """The maximum monthly saving."""
     change: str
     command: str
     service: str = ""
