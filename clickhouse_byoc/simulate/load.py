@@ -39,7 +39,7 @@ class Pattern(StrEnum):
     SPIKY = "spiky"
     GROWING = "growing"
     BURSTS = "bursts"
-    """At the same time every day, like a scheduled job."""
+    """The load peaks at the same time every day, like a scheduled job."""
 
 
 def steady_load(minutes: Floats, rng: np.random.Generator) -> Floats:
@@ -82,7 +82,7 @@ SHAPES: Mapping[Pattern, Callable[[Floats, np.random.Generator], Floats]] = {
 def generate_load(
     pattern: Pattern, *, hours: int, cpu_cores: float, memory_gib: float, seed: int = 0
 ) -> Load:
-    """One service that uses up to `cpu_cores` and `memory_gib` on each replica."""
+    """Generates one service that uses up to `cpu_cores` and `memory_gib` on each replica."""
     rng = np.random.default_rng(seed)
     minutes = np.arange(hours * HOUR, dtype=np.float64)
     shape = SHAPES[pattern](minutes, rng) * rng.normal(1, 0.05, len(minutes)).clip(0.8, 1.2)

@@ -40,7 +40,7 @@ TWO_MEANINGS = re.compile(r"[1-9]\d{0,2},\d{3}", re.ASCII)
 
 @dataclass(frozen=True, kw_only=True)
 class Samples:
-    """One value per row; NaN if missing."""
+    """Samples with one value per row; NaN if it is missing."""
 
     at_s: Floats
     cpu_cores: Floats
@@ -103,7 +103,7 @@ def missing_column_error(name: str) -> FileError:
 
 
 def lines_from(text: str, begin: int) -> Iterator[str]:
-    """One at a time, because a list of all lines would double the memory use."""
+    """Yields one line at a time, because a list of all lines would double the memory use."""
     while begin < len(text):
         end = text.find("\n", begin) + 1 or len(text)
         yield text[begin:end]
@@ -160,7 +160,7 @@ def parse_number(cell: str) -> float:
 
 
 def parse_time(cell: str) -> float:
-    """In seconds since 1970; a time without an offset is in UTC."""
+    """Returns Unix time in seconds. A time without an offset is in UTC."""
     if NUMBER.fullmatch(cell):
         seconds = float(cell) / (1000 if float(cell) >= MIN_MILLISECOND_TIMESTAMP else 1)
         if 0 <= seconds < MAX_TIMESTAMP_S:

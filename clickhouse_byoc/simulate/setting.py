@@ -26,7 +26,7 @@ class Setting:
 
     policy: Policy = Policy.CLASSIC
     replicas: int = 3
-    """At the start; the load is the demand on each of them."""
+    """The initial number of replicas. The load is the demand on each of them."""
     min_units: int = 2
     max_units: int = 30
     replica_units: int = 4
@@ -38,7 +38,7 @@ class Setting:
     resized_after: timedelta = timedelta(minutes=5)
     """Shortest time from a decision until replicas of the new size serve."""
     estimate: Estimate | None = None
-    """For new replicas, if the size of the data is known."""
+    """How long new replicas take, if the size of the data is known."""
 
     @property
     def new_replicas_take(self) -> timedelta:

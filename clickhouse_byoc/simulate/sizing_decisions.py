@@ -50,14 +50,14 @@ class SimulatedService:
 
     @property
     def change_minutes(self) -> int:
-        """From the decision until the wanted size serves."""
+        """Returns the minutes from the decision until the wanted size serves."""
         setting = self.setting
         takes = setting.new_replicas_take if self.new_replicas else setting.resized_after
         return max(-(-takes // MINUTE), 1)
 
     @property
     def new_replicas(self) -> int:
-        """Those that the change in progress creates."""
+        """Returns the number of replicas that the change in progress creates."""
         size, wanted = self.size, self.wanted
         return (
             wanted.replicas
@@ -67,7 +67,7 @@ class SimulatedService:
 
     @property
     def joining_units(self) -> int:
-        """What they cost while they get the data."""
+        """Returns the units that new replicas cost while they get the data."""
         return self.new_replicas * self.wanted.units if self.setting.estimate else 0
 
     @property
