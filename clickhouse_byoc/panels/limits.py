@@ -1,7 +1,7 @@
 """Values that alerts and panels share."""
 
 MAX_PARTS = 1000
-"""Of one partition. From here on, ClickHouse delays inserts."""
+"""ClickHouse delays inserts once a partition has this many parts."""
 MAX_QUEUE_LENGTH = 500
 """Replication tasks that a replica has not done yet."""
 MAX_LAG_S = 300

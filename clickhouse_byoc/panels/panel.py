@@ -1,5 +1,7 @@
-"""What a panel is. Grafana's dashboards, the console's charts and `byoc service health` show the
-same ones."""
+"""The definition of a panel.
+
+Grafana's dashboards, the console's charts and `byoc service health` show the same panels.
+"""
 
 from __future__ import annotations
 
@@ -13,12 +15,11 @@ from clickhouse_byoc.contract.storage_events import translate_events
 
 SCRAPE_INTERVAL = timedelta(seconds=15)
 SCOPE, WINDOW = "@scope", "@window"
-"""Stand in expressions for the labels of what is shown, and for the time over which rates are
-averaged."""
+"""Placeholders in expressions for the labels of the subject, and for the window of rates."""
 
 
 class Topic(StrEnum):
-    """What a person wants to know."""
+    """The question that a panel helps to answer."""
 
     HEALTH = "Is it healthy?"
     SPEED = "Why is it slow?"
@@ -43,7 +44,7 @@ class Line:
     name: str
     expression: str
     by: str = ""
-    """The label that tells apart several series of this name, such as the pod."""
+    """The label that distinguishes several series of this name, such as the pod."""
 
 
 @dataclass(frozen=True, kw_only=True)
