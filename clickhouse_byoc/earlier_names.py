@@ -53,7 +53,7 @@ MOVED = {
     "control.operations.warehouses": "operations.warehouses.warehouses",
     "control.operations.weekly_schedule": "operations.services.weekly_schedule",
 }
-"""Modules for use cases that have another place in the package than they had in `control`."""
+"""Modules that have moved since they were in `control`, by their earlier name."""
 RENAMED = {
     "control.operations.deployments.program": {
         "access_steps": "operations.deployments.operator_access:change",
@@ -99,7 +99,7 @@ RENAMED = {
 
 
 def add_alias(root: str) -> None:
-    """For the `__init__.py` of a top-level folder. Does nothing for its name in the package."""
+    """Called by a top-level folder's `__init__.py`. Does nothing if imported within the package."""
     if "." not in root:
         sys.meta_path.insert(0, AliasFinder(root))
 
@@ -120,7 +120,7 @@ class AliasFinder(MetaPathFinder):
 
 
 class RenamedLoader(Loader):
-    """For a module that no longer exists."""
+    """Loads a module that no longer exists, with aliases for the names that it had."""
 
     def exec_module(self, module: ModuleType) -> None:
         add_renamed(module)
@@ -141,7 +141,7 @@ class AliasLoader(InspectLoader):
             sys.modules[module.__name__] = real
 
     def get_code(self, fullname: str) -> CodeType | None:
-        """For `python -m`."""
+        """`python -m` needs this method."""
         return cast(InspectLoader, self.real.loader).get_code(self.real.name)
 
     def get_source(self, fullname: str) -> str | None:
