@@ -1,4 +1,4 @@
-"""The activator passing on against a direct connection, and its memory with 1,000 clients held."""
+"""Compares the activator with a direct connection, and measures its memory at 1,000 clients."""
 
 from __future__ import annotations
 
@@ -57,7 +57,7 @@ def request() -> bytes:
 
 
 def report_cpu(activator: psutil.Process) -> None:
-    """What others do on the machine stretches the time of a transfer, and hardly this."""
+    """Prints CPU time per GB, which other load on the machine affects less than elapsed time."""
     before, own = cpu_s(activator), cpu_s(psutil.Process())
     for _ in range(RUNS):
         fetch(ADDRESS, PORT)
@@ -88,7 +88,7 @@ def report_held(activator: psutil.Process) -> None:
 
 
 def wait_until_connected(activator: psutil.Process) -> None:
-    """Every client has a socket in the activator."""
+    """Waits until the activator has a socket for every client."""
     deadline_s = time.monotonic() + READY_TIMEOUT_S
     while activator.num_fds() < HELD_CONNECTIONS and time.monotonic() < deadline_s:
         time.sleep(0.05)

@@ -23,7 +23,7 @@ CHUNK = b"x" * (1 << 18)
 
 
 async def activator(address: str, replica: str) -> None:
-    """`replica` is where clients are passed on to; a dash: the service sleeps, and is not woken."""
+    """Forwards clients to `replica`. A dash means that the service sleeps and is never woken."""
     directory, metrics = Directory(), Metrics(CollectorRegistry())
 
     async def nobody_wakes(key: Key, sleep: str) -> None:

@@ -124,7 +124,7 @@ def add_service(client: Client, number: int) -> None:
 
 
 def visit(page: Page, path: str) -> tuple[list[tuple[str, str, str]], int]:
-    """The method, path and body of each request to the server's code, and the bytes of all."""
+    """Returns each request to the server's code (method, path, body), and the total bytes."""
     requests: dict[str, Request] = {}
 
     def note(request: Request) -> None:
@@ -158,7 +158,7 @@ def list_services(browser: FakeBrowser) -> None:
 
 
 def cpu_ms(run: Callable[[], None]) -> float:
-    """Of this process. Unlike the median, it says something on a busy machine too."""
+    """Returns this process's CPU time per run. Unlike the median, it holds on a busy machine."""
     started_s = time.process_time()
     for _ in range(3):
         run()

@@ -52,7 +52,7 @@ def server(port: int, place: str) -> Iterator[subprocess.Popen[bytes]]:
 
 
 def compare(what: str, path: str, headers: Mapping[str, str], file: Path) -> None:
-    """In turn, so that both meet the same other load."""
+    """Alternates between the two servers, so that background load affects both equally."""
     file.write_bytes(read(PORT, path, headers))
     with server(BARE_PORT, str(file)):
         wait_for(lambda: read(BARE_PORT, "/", {}), within_s=120, what="the bare endpoint")
@@ -64,7 +64,7 @@ def compare(what: str, path: str, headers: Mapping[str, str], file: Path) -> Non
 
 
 def load(port: int, path: str, headers: Mapping[str, str]) -> list[float]:
-    """Seconds of each request."""
+    """Returns the duration of each request in seconds."""
     until_s = time.perf_counter() + SECONDS
 
     def client(_: int) -> list[float]:

@@ -38,7 +38,7 @@ from tests.local.clickhouse.processes import Server
 from tests.local.clickhouse.test_cost_of_writes import PACKED, READ, WRITTEN, events, stopped, sync
 
 NETWORK = "127.204.68"
-"""Tests take their networks from 70 on."""
+"""Tests use the networks from 127.204.70 upwards."""
 PRODUCT, DEFAULTS, VOLUME = "product", "ClickHouse's defaults", "volume"
 WAREHOUSES = {
     PRODUCT: PACKED,
@@ -119,7 +119,7 @@ def print_figures(figures: dict[str, dict[str, float]]) -> None:
 
 
 def small_inserts(setup: Setup, rows: int, inserts: int) -> dict[str, float]:
-    """Two a second, on the replicas in turn."""
+    """Sends two inserts a second, alternating between the replicas."""
     servers, table, traffic = list(setup.lake.servers.values()), f"small_{rows}", setup.traffic
     servers[0].query(
         f"CREATE TABLE {table} (at DateTime DEFAULT now(), site UInt32, url String)"
@@ -164,7 +164,7 @@ def wide_insert(setup: Setup) -> dict[str, float]:
 
 
 def large_table(setup: Setup, rows: int, seconds: int) -> dict[str, float]:
-    """Its parts are stored as those above the limit of packed parts are."""
+    """Measures a table whose parts are stored like those that are too large to be packed."""
     a, table = setup.lake.servers["a"], f"visits_{rows}"
     columns = ", ".join(f"c{n} UInt64" for n in range(COLUMNS))
     a.query(
@@ -188,7 +188,7 @@ def large_table(setup: Setup, rows: int, seconds: int) -> dict[str, float]:
 
 
 def warm_cpu_s(server: Server, queries: list[str]) -> float:
-    """The best of five rounds, as the server measures its queries."""
+    """Returns the best of five rounds, using the server's own measurements."""
     rounds = []
     for _ in range(5):
         before = events(server, "OSCPUVirtualTimeMicroseconds")

@@ -1,4 +1,4 @@
-"""One full decision pass over prepared windows of 10,000 services, and one minute taken in."""
+"""Times one decision pass over prepared windows of 10,000 services, and adding one minute."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ def main() -> None:
 
 
 def measure(services: int, runs: int) -> None:
-    """The baseline is the same pass with nothing remembered of the hours before."""
+    """The baseline is the same pass without cached results for the earlier hours."""
     store, keys = prepare_store(services)
     decision_pass(store, keys)
     passes, cpu, cold, minutes = [], [], [], []

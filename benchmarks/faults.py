@@ -19,7 +19,7 @@ from tests.programs import program
 from tests.shapes.life import Account
 
 WRITES = 90
-"""About as many as the first `up` of the shape makes."""
+"""The first `up` of the shape makes about this many writes."""
 
 
 def main() -> None:

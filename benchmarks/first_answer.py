@@ -41,7 +41,7 @@ def main() -> None:
 
 
 def target(env: dict[str, str]) -> str:
-    """Where the command itself would send it."""
+    """Returns, as JSON, the address and credentials that the command itself would use."""
     os.environ.update(env)
     cluster = connect("local")
     view = serving_state(cluster.get(kinds.SERVICE, SERVICE, NAMESPACE))

@@ -34,7 +34,7 @@ def main() -> None:
 
 
 def cpu_seconds(run_dir: Path) -> Counter[str]:
-    """With that of children that have ended, such as probes."""
+    """Returns CPU time by program, including children that have exited, such as probes."""
     servers = (process.find(file.stem, run_dir) for file in run_dir.glob("*.json"))
     spent: Counter[str] = Counter()
     for each in (each for server in servers if server for each in server.tree()):

@@ -90,7 +90,7 @@ def measure(site: Site, load: Callable[[Site], float]) -> Run:
 
 
 def cpu_s() -> float:
-    """Of this process, the servers and Keeper."""
+    """Returns the CPU time of this process, the servers and Keeper."""
     own = psutil.Process()
     return sum(sum(each.cpu_times()[:2]) for each in (own, *own.children(recursive=True)))
 

@@ -39,7 +39,7 @@ MESSAGES = (
 
 
 def lines(count: int) -> Iterator[str]:
-    """As ClickHouse writes them, with a query id of their own for every third line."""
+    """Yields lines in ClickHouse's log format, with a new query id every third line."""
     chance = random.Random(1)
     query = uuid.UUID(int=chance.getrandbits(128))
     for number in range(count):

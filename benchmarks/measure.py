@@ -1,4 +1,4 @@
-"""Running two commands in turn, and the words in which results are printed."""
+"""Times commands alternately and formats the results."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ class Timing:
 
 
 def in_turn(subjects: Mapping[str, Run], *, runs: int, warm_ups: int = 1) -> list[Timing]:
-    """Time the subjects A B A B ..., so that a drift of the machine meets them all."""
+    """Times the subjects A B A B ..., so that changing load on the machine affects them equally."""
     times: dict[str, list[float]] = {name: [] for name in subjects}
     for round_number in range(warm_ups + runs):
         for name, run in subjects.items():
@@ -42,7 +42,7 @@ def in_turn(subjects: Mapping[str, Run], *, runs: int, warm_ups: int = 1) -> lis
 
 
 def command(argv: Sequence[str], *, folder: Path, env: Mapping[str, str]) -> Run:
-    """A run of `argv` that ends the benchmark with its output when it fails."""
+    """Returns a run of `argv`. If it fails, the benchmark exits with its output."""
 
     def run() -> None:
         done = subprocess.run(

@@ -14,7 +14,7 @@ from clickhouse_byoc.local.internet.servers import INTERNET_SERVERS
 from clickhouse_byoc.local.servers import SERVERS
 
 GOAL_GIB = 4
-"""After `byoc local enable-all`."""
+"""The goal applies after `byoc local enable-all`."""
 
 
 def main() -> None:
@@ -32,7 +32,7 @@ def main() -> None:
 
 
 def label(server: str, member: psutil.Process) -> str:
-    """Servers by name, pods' processes by their program."""
+    """Labels servers by name, and the processes of pods by their program."""
     try:
         words = member.cmdline()
         if any(word == "clickhouse_byoc.local.kubelet" for word in words):

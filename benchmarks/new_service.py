@@ -47,7 +47,7 @@ def main() -> None:
 
 
 def waits(kube: Client, subjects: Mapping[str, Callable[[str], None]], runs: int) -> list[Timing]:
-    """In turn. Only one of the new services exists at a time."""
+    """Times the subjects alternately. Only one of the new services exists at a time."""
     times_s: dict[str, list[float]] = {each: [] for each in subjects}
     numbers = itertools.count(1)
     for _ in range(runs):
@@ -75,7 +75,7 @@ def list_services(kube: Client) -> list[Any]:
 
 
 class ControlPlane:
-    """With the key that `make up` writes."""
+    """An API client that uses the key written by `make up`."""
 
     def __init__(self, kube: Client) -> None:
         self._client = api_client(local_instance(), timeout_s=60)

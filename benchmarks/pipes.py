@@ -96,7 +96,7 @@ def queue_by_hand(lab: Lab, engine: str, table: str) -> None:
 
 
 def compare(lab: Lab, loads: Mapping[str, Load], rows: int, runs: int) -> None:
-    """The first is the subject."""
+    """The first load is the one under test."""
     rates: dict[str, list[float]] = {name: [] for name in loads}
     for _, (name, load) in itertools.product(range(runs), loads.items()):
         rates[name].append(rows / time_load(lab, load, rows))

@@ -1,4 +1,4 @@
-"""The policies against a fixed size on a made fleet: what is paid, and who is throttled."""
+"""Compares the cost and throttling of the policies and a fixed size on a synthetic fleet."""
 
 from __future__ import annotations
 

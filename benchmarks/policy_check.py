@@ -47,7 +47,7 @@ def check(states: Sequence[Path]) -> None:
 
 
 def write_state(folder: Path, size: int) -> Path:
-    """Copies of the AWS example, each with a network of its own."""
+    """Writes a state with copies of the AWS example, each with its own network."""
     example = [
         {
             "urn": resource.urn,

@@ -52,7 +52,7 @@ def main() -> None:
 
 
 def with_cpu_time(run: Run, spent_s: list[float]) -> Run:
-    """Also the CPU that its processes used: that is not so much the machine's other work."""
+    """Wraps `run` to record its CPU time too, which depends less on the machine's other work."""
 
     def run_and_count() -> None:
         before_s = used_s()
@@ -68,7 +68,7 @@ def used_s() -> float:
 
 
 def example(folder: Path, aws: LocalAws) -> Project:
-    """The example stack, which keeps every rule, as one that has nothing yet."""
+    """Returns the example, which satisfies every rule, as a stack without resources."""
     cli = Path(program("pulumi"))
     project = aws_project(folder, cli, aws, aws.user_key("ada"))
     project.write(PROGRAM)

@@ -22,7 +22,7 @@ PLUGIN = (
     "from clickhouse_byoc.common.garbage_collection import collect_rarely; collect_rarely();"
     " import runpy; runpy.run_module('benchmarks.noop_plugin', run_name='__main__')"
 )
-"""With the same garbage collection as the local plugins."""
+"""Runs the plugin with the same garbage collection settings as the local plugins."""
 
 
 def main() -> None:
@@ -51,7 +51,7 @@ def main() -> None:
 
 
 def deployment(folder: Path, env: dict[str, str], *, stack: str = "bench") -> Path:
-    """A project folder that runs this checkout's program as a stack that has nothing yet."""
+    """Creates a project folder that runs this checkout's program in an empty stack."""
     project = folder / "deployment"
     project.mkdir()
     text = (ROOT / "Pulumi.yaml").read_text()
@@ -93,7 +93,7 @@ def init_stack(project: Path, env: dict[str, str], stack: str = "bench") -> None
 
 
 def count_resources(project: Path, env: dict[str, str]) -> Counter[str]:
-    """How many components, custom resources and provider objects the program registers."""
+    """Counts the components, custom resources and providers that the program registers."""
     shown = subprocess.run(
         ["pulumi", "preview", "--stack", "bench", "--non-interactive", "--json"],
         cwd=project,

@@ -39,9 +39,9 @@ SMALL, LARGE = 8, 16
 class ResizeResult:
     replicas: int
     served_s: float
-    """Until every wanted replica of the new size serves."""
+    """Time until all replicas of the new size serve."""
     whole_s: float
-    """And every old one is drained, proven, and gone."""
+    """Time until all old replicas are also drained, verified and deleted."""
     bare_s: float
     one_by_one_s: float
 
@@ -116,7 +116,7 @@ def count_serving(services: WatchCache, name: str, besides: set[str] | None = No
 def without_controller(
     client: Client, pods: WatchCache, name: str, replicas: int
 ) -> tuple[float, float]:
-    """The same documents under a name that the controller does not look after."""
+    """Applies the same documents under a name that the controller does not manage."""
     groups = [
         copy_for_service(group, "bare")
         for group in bare_documents(client, name, replicas=replicas * 2)[1:]
@@ -140,7 +140,7 @@ def without_controller(
 
 
 def copy_for_service(group: Documents, service: str) -> Documents:
-    """Of another service by its labels, and owned by nobody."""
+    """Copies the documents with another service's labels and without owner references."""
     made = []
     for document in group:
         meta = {n: v for n, v in document["metadata"].items() if n != "ownerReferences"}
@@ -178,7 +178,7 @@ def delete(client: Client, group: Documents) -> None:
 
 
 def until(true: Callable[[], object], within_s: float = 300) -> float:
-    """The moment at which it came true."""
+    """Waits for the condition and returns the monotonic time at which it held."""
     deadline_s, tick = time.monotonic() + within_s, threading.Event()
     while not true():
         if time.monotonic() > deadline_s:

@@ -114,7 +114,7 @@ def filled(stack: Checkout, *, parts: int, rows: int, seeding: bool) -> Iterator
 
 
 def time_answer(lake: Lake) -> float:
-    """Until a new read-only service counts all rows."""
+    """Returns the seconds until a new read-only service counts all rows."""
     rows, started_s = lake.run("SELECT count() FROM t"), time.monotonic()
     lake.add_reader(within_s=TIMEOUT_S)
     assert lake.run("SELECT count() FROM t", lake.reader) == rows
@@ -129,7 +129,7 @@ def bytes_written(lake: Lake) -> int:
 
 
 def time_resize(lake: Lake) -> float:
-    """Until both new replicas of the primary serve."""
+    """Returns the seconds until both new replicas of the primary serve."""
     old, started_s = rids(lake.stack, lake.name), time.monotonic()
     edit_service(lake.stack, lake.name, memory=LARGER)
 

@@ -99,7 +99,7 @@ def metadata(name: str) -> Document:
 
 
 def control_plane(folder: Path) -> tuple[ASGIApp, str, str, UUID]:
-    """The application, the path of its services, a key and the id of one service."""
+    """Returns the application, the path of its services, a key and the id of one service."""
     settings = Settings(
         database=f"sqlite:///{folder}/server.db",
         data_folder=folder,

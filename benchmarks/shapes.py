@@ -48,7 +48,7 @@ def attempt(account: Account):  # type: ignore[no-untyped-def]
 
 
 def report_result(shape: Shape, lived: Life | str) -> bool:
-    """Print a line, and whether it is a failure."""
+    """Prints the result and returns whether it is a failure."""
     if isinstance(lived, str):
         print(f"{shape.name:<22} failed: {lived[-1500:]}", flush=True)
         return True

@@ -1,5 +1,6 @@
-"""A genuine API server with our kinds, a node that only writes status, and our controller, as
-processes; and the objects that they work on."""
+"""Runs a real API server with our CRDs, a node that only writes status, and our controller as
+processes, and builds the objects that they work on.
+"""
 
 from __future__ import annotations
 
@@ -48,7 +49,7 @@ Definition = create_global_resource(
 
 @contextmanager
 def simulated_cluster(*, start_s: float = 0) -> Iterator[tuple[Client, KubeApi]]:
-    """`start_s` is how long a pod takes from its node to being ready."""
+    """`start_s` is how long a scheduled pod takes to become ready."""
     with (
         control_plane() as (client, api),
         process("benchmarks.simulated_node", api, {START_S: str(start_s)}),
@@ -115,7 +116,7 @@ def process(
 def bare_documents(
     client: Client, service: str, *, replicas: int, keeper: bool = False
 ) -> list[Documents]:
-    """What the controller would make for a service, replica by replica, from the same code."""
+    """Returns the documents that the controller would create for a service, grouped by replica."""
     kube = KubeClient(client)
     wanted = service_from(kube.find(SERVICE, NAMESPACE, service) or {})
     warehouse = warehouse_from(kube.find(WAREHOUSE, NAMESPACE, wanted.warehouse) or {})
@@ -129,7 +130,7 @@ def bare_documents(
 
 
 def apply_all(client: Client, groups: Sequence[Documents]) -> None:
-    """By as many threads as the controller has for operations; each group in its order."""
+    """Applies each group in order, with as many threads as the controller has for operations."""
     kube = KubeClient(client)
 
     def apply(group: Documents) -> None:
@@ -167,7 +168,7 @@ def service_document(name: str, warehouse: str, replicas: int, *, primary: bool)
 
 
 def edit(client: Client, service: str, spec: Mapping[str, Any]) -> int:
-    """As a person does; the generation that this makes."""
+    """Patches the spec as a user would, and returns the new generation."""
     edited = client.patch(
         RESOURCES[SERVICE],
         service,

@@ -1,4 +1,4 @@
-"""The whole controller, with databases in memory; a line on stdin is answered with its counts."""
+"""Runs the controller with in-memory databases. A line on stdin makes it print its counts."""
 
 from __future__ import annotations
 
@@ -55,7 +55,7 @@ class FakeDatabases(MemoryDatabases):
         return super().names(login, peer)
 
     def hold(self, rid: str, names: Names) -> None:
-        """Unlike the original, it is safe with threads. All databases have their usual ids."""
+        """Unlike the original, this is thread-safe. All databases have their usual ids."""
         self.joined[rid] = set(names.values())
 
     def receive_query(self, peer: Peer) -> None:
@@ -118,7 +118,7 @@ def main() -> None:
 
 
 def count_requests(client: Client) -> Counter[str]:
-    """Without watches, which have their own connections, and without the lease."""
+    """Counts requests, except for the lease and for watches, which have their own connections."""
     counts: Counter[str] = Counter()
     lock = threading.Lock()
 

@@ -1,6 +1,6 @@
 """A node that runs nothing: it writes the status of pods as a kubelet would, driven by a watch.
 
-A pod is ready so long after it was bound as START_S in the environment says.
+A pod becomes ready START_S seconds after it was bound. START_S is an environment variable.
 """
 
 from __future__ import annotations
@@ -32,7 +32,7 @@ class FakeNode:
         self.client = client
         self.start_s = start_s
         self.begun: set[str] = set()
-        """Uids of pods that are on their way."""
+        """UIDs of the pods that are starting."""
         self.faker = PodFaker(client, block)
         numbers = itertools.product(range(64, 250), range(1, 255))
         self.addresses = (f"127.{block}.{high}.{low}" for high, low in numbers)

@@ -1,4 +1,4 @@
-"""Rows a second that `byoc simulate` plays, beside a replay that decides about every minute."""
+"""Compares the rows per second of `byoc simulate` with a replay that decides every minute."""
 
 from __future__ import annotations
 

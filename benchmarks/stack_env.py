@@ -31,8 +31,10 @@ def local_env() -> dict[str, str]:
 
 
 def env_with_own_state(folder: Path) -> dict[str, str]:
-    """As the local stack's, with an empty backend in `folder`. Pulumi writes its debug log, as it
-    does for a real stack."""
+    """Returns the local stack's environment with an empty backend in `folder`.
+
+    Pulumi writes its debug log, as it does for a real stack.
+    """
     backend, home = folder / "state", folder / "home"
     backend.mkdir()
     home.mkdir()

@@ -97,7 +97,10 @@ def main() -> None:
     parser.add_argument("--objects", type=int, default=100_000, help="of the smaller listing")
     small = parser.parse_args().objects
     spawn = multiprocessing.get_context("spawn")
-    with spawn.Pool(1) as first, spawn.Pool(1) as second:  # so both meet the same load
+    with (
+        spawn.Pool(1) as first,
+        spawn.Pool(1) as second,
+    ):  # in parallel, so that both see the same load
         large_run = first.apply_async(measure, (10 * small,))
         small_runs = second.map(measure, [small] * 10)
         results = [tuple(map(fmean, zip(*small_runs, strict=True))), large_run.get()]

@@ -15,7 +15,7 @@ from pathlib import Path
 BYOC = str(Path(sys.executable).with_name("byoc"))
 DATABASE = "restore_benchmark"
 TABLES, PARTS, ROWS = 3, 20, 200_000
-"""Of the smaller backup; parts and rows are for each table."""
+"""The size of the smaller backup. Parts and rows are per table."""
 
 
 def main() -> None:

@@ -1,6 +1,6 @@
-"""One tick of sizing over services with three replicas each, and how soon it answers a rise.
+"""Times one autoscaling tick over services with three replicas, and its reaction to a rise.
 
-The cluster and Prometheus are in memory; the time that they take themselves is taken off.
+The cluster and Prometheus are in memory, and the time spent in them is subtracted.
 """
 
 from __future__ import annotations
@@ -35,23 +35,23 @@ NAMESPACE, REPLICAS, TICKS = "clickhouse", 3, 5
 NOW = datetime(2026, 5, 4, 12, tzinfo=UTC)
 UNITS, QUIET_CORES, BUSY_CORES = 4, 2.0, 3.8
 RATE_S = 120
-"""The recording rules take the CPU of so long."""
+"""The recording rules average CPU over this window."""
 NAMES = re.compile(r'service=~"([^"]*)"')
 
 Load = Callable[[int], float]
-"""Cores of each replica, at a second since 1970."""
+"""Returns the cores that each replica uses at a Unix time."""
 
 
 @dataclass
 class OwnTime:
-    """Time that a part in memory takes where the genuine one would work elsewhere."""
+    """Time spent in an in-memory fake, whose real counterpart would run in another process."""
 
     spent_s: float = 0.0
 
 
 @dataclass
 class MemoryMetrics:
-    """Answers range queries in Prometheus' own words."""
+    """Answers range queries in Prometheus' response format."""
 
     load: Load
     own: OwnTime
@@ -102,7 +102,7 @@ class MemoryMetrics:
 
 @dataclass
 class MemoryCluster:
-    """Services as the controller finds them once all is calm."""
+    """An in-memory cluster whose services are in a steady state."""
 
     services: dict[str, dict[str, Any]]
     own: OwnTime = field(default_factory=OwnTime)
@@ -207,7 +207,7 @@ def report_ticks(count: int) -> None:
 
 
 def fill(stage: Stage) -> None:
-    """The past is there already, as after some hours of running."""
+    """Loads the history that the controller would have after running for some hours."""
     measured, newest = stage.measured, int(stage.now.timestamp()) // 60 - 2
     keys = [Key(NAMESPACE, name) for name in stage.cluster.services]
     measured.store.keep(keys)
@@ -222,7 +222,7 @@ def fill(stage: Stage) -> None:
 
 
 def report_reaction() -> None:
-    """A rise at any second of a minute, until the wanted size is another one."""
+    """Measures the time from a rise in load, at any second of a minute, to a new target size."""
     waits_s = sorted(reaction_s(phase) for phase in range(0, int(TICK_INTERVAL.total_seconds()), 3))
     print(
         f"from a rise of load to another wanted size: median {statistics.median(waits_s):.0f} s,"

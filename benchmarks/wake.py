@@ -1,6 +1,6 @@
-"""Clients' waits at a sleeping service, against the start of the bare pod within those waits.
+"""Compares how long clients wait for a sleeping service with how long its pod takes to start.
 
-First one client at a time; then a crowd of both protocols at once; and those who must not wake it.
+It sends single clients, then a crowd on both protocols, then requests that must not wake it.
 """
 
 from __future__ import annotations
@@ -30,7 +30,7 @@ from tests.stack.clients import HTTP_PORT, NATIVE_PORT, Caller
 
 NAME, WAREHOUSE, ROUNDS, CROWDS, CLIENTS = "reports", "main", 10, 3, 200
 GOAL, CROWD_GOAL_S = 1.5, 2.0
-"""Of the ratio for one client; and how much longer than one pod start 99 of 100 clients wait."""
+"""Goals for a single client's ratio, and for the crowd's p99 wait beyond one pod start."""
 TIMEOUT_S = 300.0
 LISTED, STRANGER = "127.99.0.5", "127.98.0.5"
 PROBES = ("/ping", "/replicas_status", "/")
@@ -41,7 +41,7 @@ Ask = Callable[[], Coroutine[Any, Any, str]]
 
 @dataclass(frozen=True, kw_only=True)
 class Wake:
-    """One sleep that ended: how long each client waited, and the pod's part of it."""
+    """One wake-up: how long each client waited, and how long the pod took to start."""
 
     waits_s: tuple[float, ...]
     pod_s: float
@@ -92,7 +92,7 @@ def report_crowd(wakes: list[Wake]) -> None:
 
 
 def report_strangers(kube: Client) -> None:
-    """Nobody of these is a client: the service must sleep on."""
+    """Sends traffic that does not come from clients, which must not wake the service."""
     caller = connect(kube)
     put_to_sleep(kube, caller)
     patch(kube, {"spec": {"allowlist": [{"cidr": f"{LISTED}/32"}]}})
@@ -151,7 +151,7 @@ async def all_of(asks: list[Ask]) -> list[tuple[str | OSError, float]]:
 
 
 def put_to_sleep(kube: Client, caller: Caller) -> None:
-    """From wherever it is, by way of running: a fresh sleep."""
+    """Wakes the service if necessary, then puts it to sleep again."""
     asyncio.run(caller.http("SELECT 1"))
     wait_until(lambda: phase(kube) == "Running")
     patch(kube, {"metadata": {"annotations": {SLEEP: uuid.uuid4().hex}}})
@@ -159,7 +159,7 @@ def put_to_sleep(kube: Client, caller: Caller) -> None:
 
 
 def pod_start_s(kube: Client) -> float:
-    """From the StatefulSet's scaling until its pod is ready."""
+    """Returns the seconds from scaling the StatefulSet until its pod is ready."""
     labels = {SERVICE_LABEL: NAME}
     scaled_s = wait_until(
         lambda: any(s.spec and s.spec.replicas for s in kube.list(StatefulSet, **selector(labels)))
@@ -197,7 +197,7 @@ def wake_annotation(kube: Client) -> str:
 
 
 def times_woken(kube: Client) -> int:
-    """As its events tell: one each time that its stopped replicas are started."""
+    """Counts the events that are recorded each time the stopped replicas are started."""
     events = kube.list(Event, namespace=NAMESPACE)
     return sum(e.involvedObject.name == NAME and e.reason == "WasStopped" for e in events)
 
@@ -215,7 +215,7 @@ def connect(kube: Client) -> Caller:
 
 
 def percentile(values: tuple[float, ...], percent: int) -> float:
-    """Not a number where nobody was answered."""
+    """Returns NaN if there are no values."""
     ordered = sorted(values) or [float("nan")]
     return ordered[min(len(ordered) - 1, len(ordered) * percent // 100)]
 

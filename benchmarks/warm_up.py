@@ -21,7 +21,7 @@ PHASES = (
     ("status", [".venv/bin/byoc", "status", "--stack", "{stack}"]),
 )
 WAITS_S = {Cloud.AZURE: 40}
-"""The genuine provider sleeps 20 seconds in role assignments, before the cluster and after it."""
+"""The real provider sleeps 20 seconds in role assignments, before the cluster and after it."""
 
 
 def main() -> None:

@@ -1,4 +1,4 @@
-"""The objects of one kind as a benchmark sees them: one watch, and no polling."""
+"""Follows the objects of one kind with a single watch instead of polling."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ Hear = Callable[[Document], None]
 
 
 class WatchCache:
-    """Begins with all that is there, and goes on where a watch broke off."""
+    """Starts with the existing objects, and resumes a watch that was interrupted."""
 
     def __init__(self, client: Client, kind: str, hear: Hear = lambda document: None) -> None:
         patient = httpx.Timeout(10, read=None)

@@ -21,7 +21,7 @@ from tests.local.clickhouse.processes import Server
 from tests.local.clickhouse.product_warehouse import product_warehouse
 
 NETWORK = "127.204.69"
-"""Tests take their networks from 70 on."""
+"""Tests use the networks from 127.204.70 upwards."""
 SAFE = replace(MAIN, zone_safe_inserts=True)
 CASES = {
     "1 row, asynchronous": (1, 1),

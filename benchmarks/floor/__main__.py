@@ -1,4 +1,4 @@
-"""The floor: the deployment's number of components and resources, and the SDK modules it loads."""
+"""A baseline program with a deployment's number of components and resources, and its imports."""
 
 import json
 from importlib import import_module
@@ -19,7 +19,7 @@ LOADED = (
     pulumi_kubernetes.scheduling.v1.PriorityClass,
     pulumi_kubernetes.storage.v1.StorageClass,
 )
-"""The SDK loads a module when something in it is first named: these are what the program names."""
+"""The SDK loads a module on first access. The real program accesses these."""
 
 
 class Item(pulumi.CustomResource):

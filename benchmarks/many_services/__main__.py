@@ -6,7 +6,7 @@ from benchmarks.many_services.creation import measure_creation
 from benchmarks.many_services.settled import BASELINE_SERVICES, measure_settled
 
 MAX_SAMPLES = 50
-"""The few services of the baseline would get more replicas than a service may have."""
+"""With more samples, the baseline's few services would exceed the replica limit."""
 
 
 def main() -> None:

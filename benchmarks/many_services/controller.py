@@ -21,7 +21,7 @@ class Usage:
     reads: int
     writes: int
     passes: int
-    """Over services."""
+    """The total for all services."""
     cpu_s: float
     memory_mib: float
 

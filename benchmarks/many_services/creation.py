@@ -1,4 +1,4 @@
-"""Creation of many services by the controller, against a client that decides nothing."""
+"""Compares the controller's creation of many services with a client that only applies objects."""
 
 from __future__ import annotations
 

@@ -96,7 +96,7 @@ class Preloader:
 
 
 def notes_of_serving_replica() -> dict[str, str]:
-    """The controller would check databases again that were noted before the pod started."""
+    """The controller would recheck databases that were recorded before the pod started."""
     moment = moment_text(now() + timedelta(seconds=1))
     return {
         names.SERVED_AT: moment,

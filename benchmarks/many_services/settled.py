@@ -37,7 +37,7 @@ REACTION_TIMEOUT_S = 120.0
 @dataclass(frozen=True, kw_only=True)
 class Figures:
     restart_s: float
-    """From the start of the process until it reports a change that was made before."""
+    """Time from the start of the process until it reports a change made before the start."""
     after_restart_s: Sequence[float]
     growth_s: Sequence[float]
     shrinking_s: Sequence[float]
@@ -59,7 +59,7 @@ class Editor:
         return edit(self.client, name, {"replicas": replicas})
 
     def has_reacted(self, name: str, generation: int) -> bool:
-        """With too many replicas, one must also have left: that is decided on fresh reads."""
+        """Surplus replicas must also have stopped serving, which is decided on fresh reads."""
         status = self.seen.get(name)["status"]
         serving = sum(replica["serving"] for replica in status["replicas"])
         return bool(
@@ -85,7 +85,7 @@ class Editor:
 
 
 def spread(numbers: range) -> Iterator[str]:
-    """Each service once, in an order that has nothing to do with that of the controller."""
+    """Yields each service once, in an order unrelated to the controller's."""
     return (f"s{number}" for number in sorted(numbers, key=lambda number: number * 0.618 % 1))
 
 
@@ -130,7 +130,7 @@ def restart_and_measure(
 
 
 def wait_until_silent(controller: ControllerProcess) -> None:
-    """Gives up on one that never stops writing, which the figures then show."""
+    """Gives up if the controller never stops writing, which the figures then show."""
     last = -1
     for _ in range(20):
         writes = controller.usage().writes

@@ -32,11 +32,11 @@ from tests.waiting import wait_for
 
 SERVICES_OF_BLOCK = 50
 QUERIES = ("sum by (service) (metric_0)", 'count({service="s0"})')
-"""One metric of all services, and all metrics of one."""
+"""The first reads one metric of all services, the second all metrics of one service."""
 
 
 def measure_bucket(plan: Run, services: int, folder: Path) -> None:
-    """All series of all replicas are merged into one block, which is then read."""
+    """Merges the series of all replicas into one block, then queries it."""
     fill_bucket(services, folder)
     name_bucket(folder)
     address = free_address()
@@ -60,7 +60,7 @@ def measure_bucket(plan: Run, services: int, folder: Path) -> None:
 
 
 def write_blocks(folder: Path, samples: Iterable[str]) -> list[Path]:
-    """Into the bucket, as few as possible."""
+    """Writes the samples to the bucket in as few blocks as possible."""
     with (folder / "samples.txt").open("w") as file:
         file.writelines(samples)
         file.write("# EOF\n")
@@ -85,7 +85,7 @@ def name_bucket(folder: Path) -> None:
 
 
 def all_series(services: Iterable[int], at_s: int) -> Iterator[str]:
-    """With one sample each."""
+    """Yields every series with one sample."""
     for labels in replica_labels(services):
         yield "".join(f"metric_{n}{{{labels}}} 1 {at_s}\n" for n in range(SERIES_OF_REPLICA))
 
@@ -102,7 +102,7 @@ def fill_bucket(services: int, folder: Path) -> None:
 
 @contextmanager
 def querier(plan: Run, folder: Path, *sidecars: str) -> Iterator[Prometheus]:
-    """With a store gateway."""
+    """Runs a querier together with a store gateway."""
     network = free_address().rpartition(".")[0]
     store, query = f"{network}.1", f"{network}.2"
     asked = [{"address": f"{each}:10901"} for each in (store, *sidecars)]

@@ -37,7 +37,7 @@ CHART, POINTS = "sum by (service) (rate(work[5m]))", 200
 
 
 def measure_chart(plan: Run, services: int, folder: Path, days: int) -> None:
-    """One metric of all services. Prometheus and the bucket both have all of its samples."""
+    """Charts one metric of all services. Both Prometheus and the bucket hold all its samples."""
     fill_history(services, folder, days)
     name_bucket(folder)
     shutil.copytree(folder / "bucket", folder / "prometheus")
@@ -69,7 +69,7 @@ def fill_history(services: int, folder: Path, days: int) -> None:
 
 
 def draw_chart(thanos: Prometheus, services: int, days: int) -> None:
-    """Three times, as a dashboard that is refreshed."""
+    """Runs the query three times, like a dashboard that is refreshed."""
     form = {
         "query": CHART,
         "start": str(START_S - days * DAY_S),

@@ -37,7 +37,7 @@ def measure_endpoint(services: int, folder: Path) -> None:
         for n in range(OFFERED_OF_REPLICA)
         for labels in replicas
     )
-    # As long as the names of real pods and nodes.
+    # Make the names as long as those of real pods and nodes.
     page = page.replace('pod="', 'pod="warehouse-analytics-b1c2d3-')
     page = page.replace('node="', 'node="ip-10-0-100-100.eu-central-1.compute.internal')
     (folder / "tokens").write_text("token")

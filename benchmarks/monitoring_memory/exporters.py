@@ -29,7 +29,7 @@ from tests.engine import Run
 
 
 def measure_exporters(plan: Run, services: int, folder: Path) -> None:
-    """On a genuine API server with simulated pods."""
+    """Measures the exporters against a real API server with simulated pods."""
     network = free_address().rpartition(".")[0]
     with simulated_cluster() as (client, api), ExitStack() as running:
         measure_baseline(client, services, REPLICAS)

@@ -58,7 +58,7 @@ def container_of(plan: Run, name: str) -> dict[str, Any]:
 
 
 def peak_bytes(process: psutil.Process) -> int:
-    """Without mapped files, which the kernel drops before it kills a container."""
+    """Excludes mapped files, which the kernel evicts before it kills a container."""
     peak = 0
     with suppress(psutil.NoSuchProcess):
         while True:

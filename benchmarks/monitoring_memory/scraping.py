@@ -30,7 +30,7 @@ SCRAPES = 8
 
 
 def prometheus(plan: Run, folder: Path, address: str, jobs: Sequence[object]) -> list[str]:
-    """With other targets than the product's, and without rules."""
+    """Returns the command line of a Prometheus that scrapes only `jobs` and has no rules."""
     interval = f"{SCRAPE_INTERVAL.seconds}s"
     config = {
         "global": {"scrape_interval": interval, "external_labels": REPLICA_LABEL},
