@@ -1,9 +1,10 @@
 #!/usr/bin/env python3
-"""Tells a merge request what a job found: ci/gitlab_note.py FILE
+"""Posts a job's result as a note on a merge request: ci/gitlab_note.py FILE
 
-A text whose first line is an HTML comment takes the place of our last one with the same line.
-  BYOC_GITLAB_TOKEN  may write notes; without it nothing is posted
-and what GitLab sets: CI_API_V4_URL, CI_PROJECT_ID, CI_MERGE_REQUEST_IID or else CI_COMMIT_SHA.
+A text whose first line is an HTML comment replaces our last note with the same line.
+
+BYOC_GITLAB_TOKEN must be allowed to write notes; without it, nothing is posted. GitLab sets
+CI_API_V4_URL, CI_PROJECT_ID, and CI_MERGE_REQUEST_IID or else CI_COMMIT_SHA.
 """
 
 from __future__ import annotations

@@ -50,7 +50,7 @@ def documents() -> dict[str, Any]:
 
 
 def reading_documents() -> dict[str, Any]:
-    """Of a revision that has a role for planning."""
+    """Returns no documents for a revision that has no role for planning."""
     if not has("reading"):
         return {}
     reading, trusted = part("reading"), part("ci.roles")
@@ -62,7 +62,7 @@ def reading_documents() -> dict[str, Any]:
 
 
 def pipeline_documents() -> dict[str, Any]:
-    """Of a revision that has roles for pipelines."""
+    """Returns no documents for a revision that has no roles for pipelines."""
     if not has("ci"):
         return {}
     systems, roles = part("ci.pipelines"), part("ci.roles")
