@@ -160,13 +160,13 @@ def is_older(other: Service, service: Service) -> bool:
 
 
 def warehouses_of_namesakes(service: Service) -> list[str]:
-    """Names of all warehouses in which `find_namesake` can find one, including its own."""
+    """Returns the warehouses in which `find_namesake` can find one, including the service's own."""
     words = service.peers_name.split("-")
     return ["-".join(words[:count]) for count in range(1, len(words))]
 
 
 def find_namesake(service: Service, neighbours: Sequence[Service]) -> Service | None:
-    """`a-b` + `c` and `a` + `b-c` would have the same object names."""
+    """Returns an older service with the same object names, as with `a-b` + `c` and `a` + `b-c`."""
     for other in neighbours:
         if other.name == service.name or not is_older(other, service):
             continue

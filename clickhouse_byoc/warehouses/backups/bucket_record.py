@@ -26,7 +26,7 @@ from clickhouse_byoc.warehouses.backups.storage import backup_place
 
 RECORD = "backup.json"
 MAX_RECORD_BYTES = 2 * 1024**2
-"""More than the API server stores for one object."""
+"""This is more than the API server stores for one object."""
 
 
 class RecordError(ValueError):
@@ -65,7 +65,7 @@ def spec_of(backup: Backup) -> dict[str, Any]:
 def recorded_backup(
     content: bytes, place: Place, folder: str, namespace: str, deployment: Deployment
 ) -> Backup | None:
-    """None if it belongs to another deployment, or if its owner has taken over the files."""
+    """Returns None for another deployment's backup, or if its owner has taken over the files."""
     try:
         record = json.loads(content)
         if record["deployment"] != identity_of(deployment) or record["keepFiles"]:
@@ -93,7 +93,7 @@ def is_folder_of(warehouse: str, folder: str) -> bool:
 
 
 def is_foreign(backup: Backup, warehouse: Warehouse) -> bool:
-    """Whether it lies where the servers of its warehouse cannot write, but those of others can."""
+    """Checks whether the backup is stored where only the servers of other warehouses can write."""
     folder = backup.place.warehouse_folder if backup.place else ""
     return not folder.startswith(f"{account_prefix(warehouse.service_account)}{warehouse.name}-")
 
@@ -104,13 +104,13 @@ def unknown_folders(place: Place, folders: Iterable[str], backups: Iterable[Back
 
 
 def with_free_name(found: Backup, backups: Sequence[Backup]) -> Backup:
-    """If another backup has taken its name, it gets that of its folder."""
+    """Renames the backup after its folder if another backup has taken its name."""
     taken = any(b.name == found.name and b.found_in != found.folder for b in backups)
     return replace(found, name=found.folder) if taken else found
 
 
 def found_document(backup: Backup) -> dict[str, Any]:
-    """The annotation keeps it from counting as a request until it has its status."""
+    """The annotation keeps the object from counting as a request until it has its status."""
     document = backup_document(backup.name, backup.namespace, spec_of(backup))
     document["metadata"] |= {"finalizers": [], "annotations": {FOUND_IN: backup.folder}}
     return document

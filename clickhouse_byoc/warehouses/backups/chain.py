@@ -10,8 +10,8 @@ from clickhouse_byoc.warehouses.backups.limits import BackupLimits
 def choose_base(
     backup: Backup, others: Iterable[Backup], place: Place, limits: BackupLimits, now: datetime
 ) -> Backup | None:
-    """None for a full backup: on request, if the chain is too old or too long, or after a failed
-    attempt, which the base may have caused."""
+    """Returns None for a full backup: on request, if the chain is too old or too long, or after a
+    failed attempt, which the base may have caused."""
     if backup.requested_type is RequestedType.FULL or backup.attempt > 0:
         return None
     by_name = {other.name: other for other in others}
@@ -30,7 +30,6 @@ def choose_base(
 
 
 def finish_order(backup: Backup) -> tuple[datetime, str]:
-    """Sort key for finished backups, by age."""
     return (backup.finished_at or backup.created_at, backup.name)
 
 
@@ -64,7 +63,7 @@ def base_of(backup: Backup, by_name: Mapping[str, Backup]) -> Backup | None:
 
 
 def dependents(backup: Backup, backups: Iterable[Backup]) -> list[Backup]:
-    """Finished or running backups that depend on it, directly or indirectly."""
+    """Returns the finished or running backups that depend on this one, directly or indirectly."""
     everything = list(backups)
     by_name = {each.name: each for each in everything}
     return [

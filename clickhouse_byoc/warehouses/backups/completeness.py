@@ -60,7 +60,7 @@ class LeftOut:
     missing: tuple[str, ...] = ()
     """Rows that a query returns. Without them, a backup is incomplete."""
     notes: tuple[str, ...] = ()
-    """What no query returns, or what is kept elsewhere."""
+    """Omitted data that no query returns, or that is kept elsewhere."""
 
 
 def changing_tables(databases: Iterable[str]) -> str:

@@ -59,7 +59,7 @@ class Progress:
     size_bytes: int = 0
     total_bytes: int = 0
     lagging: tuple[str, ...] = ()
-    """Before it is sent: tables in which the replica lacks rows from before the backup began."""
+    """Tables in which the replica lacks rows from before the backup; checked before sending."""
     changing: tuple[str, ...] = ()
     """Tables with mutations or lightweight updates that the backup would not contain."""
 
@@ -109,7 +109,7 @@ class BackupStep:
 
 
 def decide_backups(seen: BackupsSeen, now: datetime) -> BackupStep:
-    """Most urgent first: an interrupted backup never blocks a new one."""
+    """Takes the most urgent step first, so an interrupted backup never blocks a new one."""
     steps = (
         guard(seen),
         removal(seen),
@@ -188,7 +188,7 @@ def follow(seen: BackupsSeen, now: datetime) -> BackupStep | None:
 def send_when_caught_up(
     backup: Backup, progress: Progress, limits: BackupLimits, now: datetime
 ) -> BackupStep:
-    """One stuck table must not prevent all backups, so in the end an incomplete one is made."""
+    """One stuck table must not prevent all backups, so a timeout leads to an incomplete one."""
     missing = [f"the latest rows of {table}" for table in progress.lagging]
     missing += map(describe_unapplied, progress.changing)
     if missing and now - (backup.started_at or now) < limits.catch_up:
@@ -239,8 +239,8 @@ def failure(
 
 
 def begin(seen: BackupsSeen, now: datetime) -> BackupStep | None:
-    """One backup at a time, oldest first. Its operation ID is recorded before the statement is
-    sent."""
+    """Starts one backup at a time, oldest first. Its operation ID is recorded before the statement
+    is sent."""
     if running_backup(seen) is not None:
         return None
     for backup in waiting_backups(seen):
@@ -270,7 +270,7 @@ def begin(seen: BackupsSeen, now: datetime) -> BackupStep | None:
 
 
 def choose_replica(backup: Backup, serving: Sequence[str]) -> str:
-    """After a failure, prefer another replica."""
+    """Prefers another replica after a failure."""
     return min(serving, key=lambda rid: (rid == backup.rid, rid))
 
 
@@ -279,7 +279,7 @@ def waiting_backups(seen: BackupsSeen) -> list[Backup]:
 
 
 def why_waits(backup: Backup, seen: BackupsSeen, now: datetime) -> tuple[BackupReason, str] | None:
-    """Why a pending backup cannot start yet. None of these reasons is a failure."""
+    """Returns why a pending backup cannot start yet. None of these reasons is a failure."""
     if seen.plan is None:
         return BackupReason.NO_WAREHOUSE, f"warehouse {backup.warehouse!r} does not exist"
     if seen.place is None:
@@ -310,7 +310,7 @@ def schedule(seen: BackupsSeen, now: datetime) -> BackupStep | None:
 
 
 def is_covered(seen: BackupsSeen) -> bool:
-    """Whether the newest good backup contains all data of a sleeping primary."""
+    """Checks whether the newest good backup contains all data of a sleeping primary."""
     if seen.sleeping is None or seen.serving:
         return False
     begun = [b.started_at for b in seen.backups if b.done and not b.deleting and b.started_at]

@@ -37,7 +37,7 @@ AS_RESTORED = {
     "database_replicated_allow_replicated_engine_arguments": 2,
     "flatten_nested": 0,
 }
-"""CREATE accepts what RESTORE does."""
+"""These settings make CREATE accept whatever RESTORE accepts."""
 QUEUES = ("Kafka", "S3Queue", "AzureQueue", "RabbitMQ", "NATS", "FileLog")
 MIN_SECRET_LENGTH = 6
 
@@ -49,7 +49,7 @@ class Change(NamedTuple):
 
 
 def create_rewritten(each: Definition) -> str:
-    """The object on the warehouse's storage; a refreshable view also without schedule and query."""
+    """Uses the warehouse's storage, and replaces a refreshable view's schedule and query."""
     edits = []
     if disk := own_disk(each):
         edits.append((disk, f"storage_policy = {literal(POLICY)}"))
@@ -65,7 +65,7 @@ def create_rewritten(each: Definition) -> str:
 
 
 def create(each: Definition, edits: Sequence[tuple[list[Item], str]] = ()) -> str:
-    """Without the UUIDs of the original. Each edit replaces a run of items."""
+    """Builds the CREATE statement without the original UUIDs. Each edit replaces a run of items."""
     first = {part[0]: text for part, text in edits if part}
     replaced = {item for part, _ in edits for item in part}
     pieces, end = [], None
@@ -83,8 +83,8 @@ def mark(each: Definition) -> str:
 
 
 def refusing_query(each: Definition) -> str:
-    """Reads no table, because CREATE would look for it. A refresh by hand fails, instead of
-    replacing the restored rows with none."""
+    """The query reads no table, because CREATE would look for it. A manual refresh fails, instead
+    of replacing the restored rows with none."""
     name, kind, *rest = items(each.body[each.columns_at].text[1:-1])
     column_type = kind.text + (rest[0].text if rest and rest[0].is_group else "")
     column = f"SELECT defaultValueOfTypeName({literal(column_type)}) AS {name.text}"

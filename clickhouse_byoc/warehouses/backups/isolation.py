@@ -17,7 +17,7 @@ OWN_DATA = frozenset(
         *("KeeperMap", "TimeSeries", "Null", "Merge", "Dictionary", "GenerateRandom"),
     }
 )
-"""Beside the MergeTree family, the engines that stay within the warehouse."""
+"""Engines outside the MergeTree family that stay within the warehouse."""
 FORWARDING = {"Buffer": slice(0, 2), "Distributed": slice(1, 3), "Alias": slice(0, 2)}
 """Engines that write to another table, and the arguments that name it. Servers know no clusters
 but those of their own warehouse."""
@@ -27,11 +27,11 @@ MATERIALIZED_VIEW = "MATERIALIZED VIEW"
 
 class Treatment(StrEnum):
     WITHHELD = "withheld"
-    """Not created before the activation."""
+    """The object is not created until the activation."""
     PAUSED = "paused"
-    """A refreshable view: created with its rows, but without its schedule and query."""
+    """A refreshable view is created with its rows, but without its schedule and query."""
     MOVED = "moved"
-    """A table on a disk of its own: restored to the storage of the warehouse."""
+    """The object is a table on its own disk, and is restored to the warehouse's storage."""
     SKIPPED = "skipped"
     """A system table, which every server has already."""
 

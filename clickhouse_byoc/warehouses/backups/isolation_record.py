@@ -18,7 +18,7 @@ KEY = "objects.json.gz"
 
 
 def secret_name(warehouse: Warehouse) -> str:
-    """A warehouse created again under the same name gets another one."""
+    """A warehouse created again under the same name gets another Secret."""
     return f"{warehouse.name}-restored-{warehouse.uid[:8]}"
 
 

@@ -25,7 +25,7 @@ class StoredFile:
     name: str
     checksum: str
     base_checksum: str
-    """Of the beginning; empty if the base has none of the file."""
+    """Checksum of the prefix stored in the base backup; empty if the base has none of the file."""
     stored_as: str
     """Name of the rest in this backup; empty if the base has all of the file."""
 
@@ -46,7 +46,7 @@ class Manifest:
 
 
 def read_manifest(path: str, chunks: Iterable[bytes], names: bytes) -> Manifest:
-    """With only the files whose names match that pattern."""
+    """Keeps only the files whose names match the pattern `names`."""
     base, files = "", []
     for found in matches(re.compile(ENTRY % names), chunks):
         if found["base"] is not None:
@@ -74,7 +74,7 @@ def table_of(name: str) -> tuple[str, str]:
 
 
 def locate_files(chain: Sequence[Manifest]) -> dict[str, list[str]]:
-    """For each file of the first backup, the objects that make it up, in order. Each further
+    """Returns the objects that make up each file of the first backup, in order. Each further
     manifest is the base of the one before."""
     in_base: dict[str, list[str]] = {}
     located: dict[str, list[str]] = {}

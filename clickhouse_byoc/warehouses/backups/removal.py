@@ -1,4 +1,4 @@
-"""What the deletion of a Backup object means for its files."""
+"""Decides what happens to a backup's files when its Backup object is deleted."""
 
 from collections.abc import Collection, Iterable
 
@@ -7,8 +7,8 @@ from clickhouse_byoc.warehouses.backups.chain import dependents
 
 
 def needs_finalizer(backup: Backup) -> bool:
-    """Without it, the files of an unfinished backup would stay in the bucket, and a request about
-    the files of a finished one would be missed."""
+    """Without a finalizer, the files of an unfinished backup would stay in the bucket, and a
+    request about the files of a finished one would be missed."""
     return backup.has_request or not (backup.done or backup.found_in)
 
 
@@ -18,7 +18,7 @@ def backups_to_record(backups: Iterable[Backup]) -> list[Backup]:
 
 
 def why_kept(backup: Backup, backups: Iterable[Backup], restoring: Collection[str]) -> str:
-    """Why a backup that a user deleted has not been erased yet."""
+    """Returns why a backup that a user deleted has not been erased yet."""
     users = [b.name for b in dependents(backup, backups)]
     if users:
         return (

@@ -41,7 +41,7 @@ def with_restore(conditions: list[Condition], warehouse: Warehouse | None) -> li
 
 
 def activation_conditions(warehouse: Warehouse | None) -> list[Condition]:
-    """Only while something is inactive."""
+    """Returns a condition only while restored objects are inactive."""
     if warehouse is None or warehouse.restore is None or unfinished_restore(warehouse):
         return []
     restore = warehouse.restore

@@ -42,14 +42,14 @@ def histories(backups: Iterable[Backup]) -> list[list[Backup]]:
 
 
 def newest(backups: Sequence[Backup]) -> list[Backup]:
-    """The newest one, and the newest good one."""
+    """Selects the newest backup and the newest good one."""
     good = [backup for backup in backups if backup.good]
     return [max(some, key=finish_order) for some in (backups, good) if some]
 
 
 def before_retention(backups: Iterable[Backup], now: datetime) -> list[Backup]:
-    """Going back by the whole retention needs a backup that is older than that. One with a
-    retention of its own was asked to last only that long."""
+    """Restoring to the start of the retention period needs a backup that is older than that. A
+    backup with its own retention is only meant to last that long."""
     return [b for b in backups if b.retention is None and b.expires_at and b.expires_at <= now]
 
 

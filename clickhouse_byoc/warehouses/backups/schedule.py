@@ -34,7 +34,7 @@ def next_due(
 
 
 def next_hour(moment: datetime, hour: int) -> datetime:
-    """The first `hour`:00 after `moment`."""
+    """Returns the first `hour`:00 after `moment`."""
     same_day = moment.replace(hour=hour, minute=0, second=0, microsecond=0)
     return same_day if same_day > moment else same_day + DAY
 

@@ -133,7 +133,7 @@ def among(databases: Iterable[str]) -> str:
 
 
 def replication(databases: Iterable[str]) -> str:
-    """For each table, whether this replica has unread log entries or parts to fetch.
+    """Asks for each table whether this replica has unread log entries or parts to fetch.
 
     `log_max_index` is 0 both for one log entry and for none. Only the parts on another replica
     distinguish these cases.

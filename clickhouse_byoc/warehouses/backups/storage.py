@@ -13,7 +13,7 @@ KEY_ID, KEY = "access_key_id", "secret_access_key"
 
 
 def backup_place(deployment: Deployment, warehouse: Warehouse) -> Place | None:
-    """None if neither the warehouse nor the deployment has a backup bucket."""
+    """Returns None if neither the warehouse nor the deployment has a backup bucket."""
     own = warehouse.backup.own_bucket
     if own is not None:
         path = f"{own.path.strip('/')}/" if own.path.strip("/") else ""

@@ -20,7 +20,7 @@ from clickhouse_byoc.warehouses.server.statements import identifier, literal
 
 DRAFT_PREFIX = "_byoc_restore_"
 OWN_PREFIX = "_byoc_"
-"""Of the product's own tables, such as drafts and those of pipes."""
+"""Name prefix of the product's own tables, such as drafts and the tables of pipes."""
 WITHOUT_STORED_ROWS = ("Null", "Memory", "Merge", "Dictionary", "GenerateRandom")
 
 
@@ -60,7 +60,7 @@ def with_plan(
 
 
 def obstacle_for(each: Definition, targets: Collection[tuple[str, str]]) -> str:
-    """Returns why an object must not be restored, or nothing."""
+    """Returns why an object must not be restored; empty if it may be."""
     if each.schedule:
         return "a refreshable view would run at once"
     if each.kind == MATERIALIZED_VIEW and each.target:
@@ -93,7 +93,7 @@ def database_engine(name: str) -> str:
 
 
 def tables_in(database: str) -> str:
-    """Includes detached tables, whose names are taken too."""
+    """The query includes detached tables, whose names are taken too."""
     where = f"WHERE database = {literal(database)}"
     return (
         f"SELECT name FROM system.tables {where}"  # noqa: S608 - quoted
@@ -102,7 +102,7 @@ def tables_in(database: str) -> str:
 
 
 def create_draft(original: Definition, database: str, draft: str) -> str:
-    """The draft gets a Keeper path of its own, whichever the original had."""
+    """The draft gets its own Keeper path, whatever path the original had."""
     shared = replicated_definition(original.text)
     return create_rewritten(Definition(database=database, table=draft, text=shared))
 
@@ -123,7 +123,7 @@ def restore_rows(state: TableRestore, disk: str, path: str) -> str:
 
 
 def restore_views(state: TableRestore, everything: Iterable[str], disk: str, path: str) -> str:
-    """Under another name of the database, the server also changes the names in their queries."""
+    """If the database gets another name, the server also changes it in the views' queries."""
     request = state.request
     if request.table:
         new = table_in(request.new_database, request.new_table)

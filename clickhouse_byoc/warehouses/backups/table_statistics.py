@@ -37,7 +37,7 @@ def databases_of(manifest: Iterable[bytes]) -> list[str]:
 
 
 def matches(pattern: re.Pattern[bytes], chunks: Iterable[bytes]) -> Iterator[re.Match[bytes]]:
-    """All matches in a text that arrives in chunks, with little more than one chunk in memory."""
+    """Yields all matches in a chunked text, with little more than one chunk in memory."""
     rest = b""
     for chunk in chunks:
         rest += chunk

@@ -114,5 +114,5 @@ def servers_of(warehouse: Warehouse, servers: Collection[int]) -> list[Node]:
 
 
 def resend_marker(ensemble: Ensemble) -> dict[str, Node]:
-    """Changes the content, so that Keeper compares the list with its members again."""
+    """The marker changes the content, so that Keeper compares the list with its members again."""
     return {"told_again": ensemble.tellings} if ensemble.tellings else {}

@@ -109,7 +109,7 @@ def min_available(warehouse: Warehouse) -> int:
 
 def keeper_set(deployment: Deployment, warehouse: Warehouse) -> Manifest:
     labels = warehouse_labels(warehouse)
-    # Without the server list, which Keeper reloads without a restart.
+    # The hash omits the server list, which Keeper reloads without a restart.
     settings = xml_document("clickhouse", keeper_settings(steady(warehouse), ()))
     config_hash = hashlib.sha256(settings.encode()).hexdigest()[:10]
     return {
@@ -148,7 +148,7 @@ def keeper_set(deployment: Deployment, warehouse: Warehouse) -> Manifest:
 
 
 def steady(warehouse: Warehouse) -> Warehouse:
-    """The warehouse as if no members were being added or removed."""
+    """Returns the warehouse as if no members were being added or removed."""
     return replace(warehouse, recorded=Ensemble())
 
 

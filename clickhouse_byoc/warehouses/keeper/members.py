@@ -29,7 +29,7 @@ class KeeperReport:
 
     role: KeeperRole = KeeperRole.NONE
     followers: int = 0
-    """Only those that answered recently, so a dead member looks like a removed one."""
+    """Counts only followers that answered recently, so a dead member looks like a removed one."""
     synced: int = 0
     znodes: int = 0
     voters: frozenset[int] = frozenset()
@@ -42,11 +42,11 @@ class MemberSeen:
     report: KeeperReport | None = None
     address: str = ""
     runs: bool = False
-    """Its process has started, whether or not it already responds."""
+    """The member's process has started, whether or not it already responds."""
     ready: bool = False
     has_pod: bool = False
     lost: bool = False
-    """Its pod does not start because the volume is empty."""
+    """The member's pod does not start because the volume is empty."""
     has_volume: bool = False
     volume_ending: bool = False
 
@@ -65,7 +65,7 @@ class EnsembleSeen:
     now: datetime
     members: Mapping[int, MemberSeen] = field(default_factory=dict)
     rolling: bool = False
-    """Its pods are being replaced with a new image."""
+    """The ensemble's pods are being replaced with a new image."""
 
     def of(self, number: int) -> MemberSeen:
         return self.members.get(number, NOTHING)
@@ -155,8 +155,8 @@ def remove_member(seen: EnsembleSeen) -> MemberStep | None:
 
 
 def is_needed(seen: EnsembleSeen, number: int) -> bool:
-    """It is still a voting member, and the others have no majority without it because some lost
-    their data."""
+    """Checks whether the member still votes, and the others have no majority without it because
+    some lost their data."""
     listed = seen.ensemble.listed
     serving = sum(seen.of(n).serves for n in listed)
     return (
@@ -270,7 +270,7 @@ def ignoring_rollout(seen: EnsembleSeen) -> EnsembleSeen:
 
 
 def not_proven(seen: EnsembleSeen, listed: Collection[int], without: Collection[int] = ()) -> str:
-    """Why these members are not one ensemble that is in sync; empty if they are."""
+    """Returns why these members are not one ensemble that is in sync; empty if they are."""
     silent = [n for n in listed if not seen.of(n).serves and n not in without]
     if silent:
         return f"{describe_members(silent)} not serving"
@@ -292,7 +292,7 @@ def not_caught_up(seen: EnsembleSeen, number: int) -> str:
 
 
 def not_counted(seen: EnsembleSeen, listed: Collection[int]) -> str:
-    """Why none of these members leads exactly this ensemble; empty if one does."""
+    """Returns why none of these members leads exactly this ensemble; empty if one does."""
     leaders = leaders_of(seen, listed)
     if len(leaders) != 1:
         return (

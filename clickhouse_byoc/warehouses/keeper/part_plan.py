@@ -17,10 +17,10 @@ MAX_SHOWN = 3
 
 @dataclass(frozen=True, kw_only=True)
 class Holding:
-    """What one replica has of a table."""
+    """The parts of a table on one replica."""
 
     rows: Mapping[str, int]
-    """By the name of each active part."""
+    """Row count of each active part, by name."""
     outdated: Collection[str] = ()
     detached: Collection[str] = ()
     unreadable: Collection[str] = ()
@@ -36,16 +36,16 @@ class Piece:
     source: str = ""
     """The replica from which their rows are copied; empty if the leader attaches its own."""
     position: int = 0
-    """Among the copied pieces of its partition."""
+    """Position among the copied pieces of the same partition."""
 
 
 @dataclass(frozen=True, kw_only=True)
 class PartPlan:
     leader: str
     pieces: Sequence[Piece]
-    """In the order of their inserts, on which engines such as ReplacingMergeTree depend."""
+    """Pieces are in insert order, on which engines such as ReplacingMergeTree depend."""
     leftovers: Mapping[str, Sequence[str]]
-    """By replica: parts whose rows are all in the recovered table."""
+    """Parts whose rows are all in the recovered table, by replica."""
     notes: Sequence[str] = field(default_factory=tuple)
 
 
@@ -101,7 +101,7 @@ def newest_parts(holdings: Mapping[str, Holding]) -> list[str]:
 
 
 def absent_from(holding: Holding, names: Iterable[str]) -> list[str]:
-    """Those of which this replica has no row: it has yet to fetch them, or has dropped them."""
+    """Returns the parts of which this replica has no row: not yet fetched, or already dropped."""
     held = by_partition(holding.rows)
     parts = {name: part_from(name) for name in names if name not in holding.rows}
     return [

@@ -1,4 +1,4 @@
-"""When a recovery of Keeper may start."""
+"""Decides whether a recovery of Keeper may start."""
 
 from enum import StrEnum
 
@@ -11,7 +11,7 @@ class KeeperData(StrEnum):
 
 
 def why_refused(data: KeeperData, profile: str) -> str:
-    """Empty if a recovery may delete the volumes of Keeper."""
+    """Returns an empty string if a recovery may delete the volumes of Keeper."""
     if data is KeeperData.PRESENT:
         return "Keeper still has its data"
     if data is KeeperData.UNKNOWN:

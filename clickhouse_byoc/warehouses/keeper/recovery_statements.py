@@ -21,7 +21,7 @@ SELECT database || '.' || table AS name, arraySort(groupUniqArray(mutation_id)) 
 FROM system.mutations WHERE NOT is_done GROUP BY name
 """
 END_INSERTS = "KILL QUERY WHERE query_kind IN ('Insert', 'AsyncInsertFlush') ASYNC"
-"""They would try Keeper again for minutes, and a stopping server waits for them."""
+"""Inserts would retry Keeper for minutes, and a stopping server waits for them."""
 
 DATABASES = """
 SELECT name, toString(uuid) AS uuid, zookeeper_path AS path, is_readonly, changed
@@ -91,8 +91,8 @@ def unreadable_parts(database: str, name: str, columns: Sequence[str]) -> str:
 
 
 def once_held(uuid: str, names: Sequence[str], since: datetime | None) -> str:
-    """Those of the parts of which this replica has had rows. Most of its log is about lower blocks,
-    which are skipped first."""
+    """Selects the named parts of which this replica has had rows. Most of its log is about lower
+    blocks, which are skipped first."""
     highest_first = sorted(map(part_from, names), key=lambda part: -part.first)
     lowest = {part.partition: part.first for part in highest_first}
     bounds = ", ".join(f"{literal(partition)}, {first}" for partition, first in lowest.items())
@@ -123,7 +123,7 @@ def create_twin(twin: str, table: str, engine: str, path: str) -> str:
 
 
 def keep_every_row(twin: str) -> str:
-    """Neither merges nor deduplication change what is inserted."""
+    """Turns off merges and deduplication, so that the inserted rows stay as they are."""
     return (
         f"ALTER TABLE {twin} MODIFY SETTING max_bytes_to_merge_at_max_space_in_pool = 0,"
         " max_number_of_merges_with_ttl_in_pool = 0, replicated_deduplication_window = 0,"

@@ -29,18 +29,18 @@ UNKNOWN_IMAGE = "the controller has not checked the image yet"
 
 @dataclass(frozen=True, kw_only=True)
 class Outlook:
-    """What new replicas of one service would take."""
+    """Estimated time to create new replicas of one service."""
 
     warehouse: str
     estimate: Estimate
     with_seeding: Estimate | None = None
-    """If seeding is off, but possible."""
+    """The estimate with seeding; only set if seeding is off but possible."""
     seed_obstacle: str = ""
-    """Why they copy, whether seeding is on or not."""
+    """Why new replicas have to copy the data, whether seeding is on or not."""
 
 
 def outlook_for(service: Service, warehouse: ReadOnlyDocument | None) -> Outlook | None:
-    """None until the controller has measured the data."""
+    """Returns None until the controller has measured the data."""
     status: ReadOnlyDocument = (warehouse or {}).get("status") or {}
     data = data_from(status)
     if warehouse is None or data is None:

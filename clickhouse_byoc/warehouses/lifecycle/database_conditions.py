@@ -8,7 +8,7 @@ WAITS_FOR_QUERIES = "it will be shared once no long queries are running on that 
 
 
 def database_conditions(seen: ObservedReplicas) -> list[Condition]:
-    """Empty if every database exists on all replicas."""
+    """Returns no condition if every database exists on all replicas."""
     found = [told for replica in seen.replicas for told in local_databases(replica)]
     if not found:
         return []

@@ -31,8 +31,8 @@ def with_health(
     phase: Phase,
     step: Step,
 ) -> list[Condition]:
-    """Each is present only while there is a problem. A service that is not ready because of its
-    replicas gives the same explanation there, where users look first."""
+    """Adds health conditions, each only while there is a problem. A service that is not ready
+    because of its replicas repeats the explanation in its readiness, where users look first."""
     if phase not in AWAKE:
         return list(conditions)
     replicas = replicas_health(service, warehouse, seen, phase)
@@ -75,7 +75,7 @@ def blocks_removal(replica: ReplicaSeen) -> bool:
 
 
 def has_no_node(replica: ReplicaSeen) -> bool:
-    """Every pod is pending for a moment, before the scheduler has given a reason."""
+    """Every pod is briefly pending before the scheduler gives a reason; that does not count."""
     return replica.pod is PodPhase.PENDING and bool(replica.detail)
 
 
@@ -99,7 +99,7 @@ def full_volume(
 
 
 def problem_of(service: Service, seen: ObservedReplicas, replica: ReplicaSeen) -> str:
-    """Without figures, so that the status changes rarely. Empty if there is none."""
+    """Describes the problem, if any. The text has no figures, so that the status changes rarely."""
     rid, probe = replica.rid, replica.probe
     detail = f" ({replica.detail})" if replica.detail else ""
     discard = f"; if it will not return, run `byoc replica discard {rid}`"

@@ -22,11 +22,11 @@ class IdleMemory:
     called_at: datetime | None = None
     """When the last wake request was handled; it counts as a query."""
     unchanged_since: datetime | None = None
-    """For a sleeping service: its data has not changed since, so a later backup contains all of
+    """The data of a sleeping service is unchanged since then, so a later backup contains all of
     it."""
 
     def called(self, requests: Requests) -> bool:
-        """Whether there is a wake request that has not been handled yet."""
+        """Checks for a wake request that has not been handled yet."""
         return requests.wake not in ("", self.wake_seen)
 
     @property
@@ -45,7 +45,7 @@ def with_sleep_request(memory: IdleMemory, requests: Requests, now: datetime) ->
 
 
 def falling_asleep(memory: IdleMemory, now: datetime, *, untouched: bool = False) -> IdleMemory:
-    """`untouched`: it was woken for a backup and has not been queried since."""
+    """`untouched` means that the service was woken for a backup and has not been queried since."""
     if memory.sleep:
         return memory
     since = memory.unchanged_since if untouched else None
@@ -79,7 +79,7 @@ def idle_memory_from(status: Mapping[str, Any]) -> IdleMemory:
 
 
 def idle_status(memory: IdleMemory, port: int | None) -> dict[str, Any] | None:
-    """None if there is no state to keep; a merge patch then removes the old one."""
+    """Returns None if there is no state to keep; a merge patch then removes the old one."""
     status: dict[str, Any] = {
         "port": port,
         "sleep": memory.sleep or None,
@@ -93,5 +93,5 @@ def idle_status(memory: IdleMemory, port: int | None) -> dict[str, Any] | None:
 
 
 def precise_text(moment: datetime | None) -> str | None:
-    """In milliseconds, because it is compared with the end of queries."""
+    """Keeps milliseconds, because the time is compared with the end of queries."""
     return moment.isoformat(timespec="milliseconds") if moment else None

@@ -1,4 +1,4 @@
-"""What the maintenance window of its warehouse means for a service after a new release."""
+"""Applies a warehouse's maintenance window to its services after a new release."""
 
 from datetime import datetime
 
@@ -21,7 +21,7 @@ def within_window(
 
 
 def wakes_for_window(seen: ObservedReplicas, warehouse: Warehouse | None, now: datetime) -> bool:
-    """Otherwise a service that always sleeps at that time would never get a new release."""
+    """A service that always sleeps during the window would otherwise never get a new release."""
     window = warehouse.window if warehouse else None
     return window is not None and window.is_open(now) and bool(deferred_replicas(seen))
 
@@ -29,7 +29,7 @@ def wakes_for_window(seen: ObservedReplicas, warehouse: Warehouse | None, now: d
 def release_conditions(
     seen: ObservedReplicas, warehouse: Warehouse | None, now: datetime
 ) -> list[Condition]:
-    """Empty unless replicas wait for the window."""
+    """Returns a condition only while replicas wait for the maintenance window."""
     window, waiting = warehouse.window if warehouse else None, deferred_replicas(seen)
     if window is None or not waiting:
         return []

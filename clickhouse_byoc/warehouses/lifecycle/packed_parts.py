@@ -1,4 +1,4 @@
-"""When a warehouse begins to write packed parts, which older servers cannot read."""
+"""Decides when a warehouse begins to write packed parts, which older servers cannot read."""
 
 from collections.abc import Iterable, Iterator
 
@@ -16,7 +16,7 @@ from clickhouse_byoc.warehouses.lifecycle.status import Condition, Reported
 def packed_parts_condition(
     deployment: Deployment, warehouse: Warehouse, services: Iterable[tuple[Service, Reported]]
 ) -> Condition | None:
-    """None if they are not wanted. Once it holds, it always does."""
+    """Returns None if packed parts are not wanted. Once the condition is true, it stays true."""
     if not (warehouse.packed_parts or warehouse.writes_packed_parts):
         return None
     waiting = (
@@ -50,7 +50,7 @@ def obstacles(
 
 
 def why_image_is_refused(deployment: Deployment, warehouse: Warehouse, service: Service) -> str:
-    """Empty if new replicas can read the data."""
+    """Returns an empty string if new replicas can read the data."""
     image = server_image(deployment, warehouse, service)
     if warehouse.writes_packed_parts and not reads_packed_parts(image):
         return describe_downgrade(f"the image {image}")

@@ -38,14 +38,14 @@ def scaling_settings_from(service: Service, most: Mode) -> ScalingSettings:
 
 
 def sound_entries(rules: Sequence[ScheduleRule]) -> Iterator[Entry]:
-    """Valid entries; a condition reports the others."""
+    """Yields the valid entries; a condition reports the others."""
     for entry in map(entry_for, rules):
         if not any(True for _ in entry_problems(entry)):
             yield entry
 
 
 def entry_from(rule: ReadOnlyDocument) -> Entry:
-    """For a rule that is not in an object yet."""
+    """Converts a rule that is not yet stored in an object."""
     return entry_for(rule_from(rule))
 
 

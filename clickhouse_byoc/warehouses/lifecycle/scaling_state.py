@@ -75,7 +75,7 @@ def skipped_from(kept: Mapping[str, Any] | None) -> SkippedRule | None:
 
 
 def memory_status(memory: Memory) -> dict[str, Any]:
-    """None removes the previous value."""
+    """A value of None removes the previous value from the status."""
     held = memory.held
     return {
         "seenGib": gib_of(memory.seen_units),
@@ -123,7 +123,7 @@ def skipped_status(skipped: SkippedRule) -> dict[str, Any]:
 
 
 def scaled_mark(change: TargetChange, *, units: int, replicas: int, now: datetime) -> str:
-    """Target after the change. If the object later differs, a user changed it."""
+    """Records the target after the change. If the object later differs, a user changed it."""
     about = {
         "by": change.by.value,
         "rule": change.rule or None,

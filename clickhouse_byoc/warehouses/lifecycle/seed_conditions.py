@@ -6,7 +6,7 @@ from clickhouse_byoc.warehouses.lifecycle.status import Condition
 
 
 def seed_conditions(seen: ObservedReplicas) -> list[Condition]:
-    """Empty if no replica was created while seeding was on."""
+    """Returns no condition if no replica was created while seeding was on."""
     seeds = {r.rid: r.seed for r in seen.replicas if r.staying and r.seed}
     if not seeds:
         return []

@@ -47,7 +47,7 @@ class Decision:
     phase: Phase
     op: Operation | None = None
     asleep: bool | None = None
-    """Whether it is asleep or going to sleep; None if this step does not say."""
+    """Whether the service is asleep or going to sleep; None if this step does not say."""
 
 
 def decide(seen: ServiceSeen, now: datetime) -> Decision:
@@ -176,8 +176,7 @@ def keeps_data(seen: ServiceSeen) -> bool:
 
 
 def give_up_replicas(seen: ServiceSeen, now: datetime) -> Step:
-    """Like the removal half of a replacement, but for all replicas; the last copy needs no
-    proof."""
+    """Removes all replicas the way a replacement removes old ones; the last copy needs no proof."""
     replicas, soon = seen.replicas.replicas, seen.replicas.limits.look_soon
     condemned = [r for r in replicas if r.removing]
     rest = [r for r in replicas if not r.removing]

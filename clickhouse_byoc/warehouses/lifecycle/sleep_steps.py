@@ -31,10 +31,10 @@ class Rest:
 
     memory: IdleMemory = field(default_factory=IdleMemory)
     awake: Awake | None = Awake.IDLING_OFF
-    """Why it stays awake; None if it may sleep."""
+    """Why the service stays awake; None if it may sleep."""
     called: bool = False
     untouched: bool = False
-    """It was woken for a backup and has not been queried since."""
+    """The service was woken for a backup and has not been queried since."""
     primary_asleep: bool = False
     waking_for: timedelta = timedelta(0)
 
@@ -42,7 +42,7 @@ class Rest:
 def rest_step(
     seen: ObservedReplicas, rest: Rest, previous: Phase | None
 ) -> tuple[Step, Phase] | None:
-    """None if the service is awake or has to wake up."""
+    """Returns None if the service is awake or has to wake up."""
     if rest.called or rest.awake in FOR_GOOD:
         return None
     if previous is Phase.RUNNING and running_phase(seen, previous) is Phase.RUNNING:

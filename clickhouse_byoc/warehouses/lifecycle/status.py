@@ -150,7 +150,7 @@ def seeds_status(seen: ObservedReplicas) -> list[Status] | None:
 
 
 def last_start_seconds(phase: Phase, before: Mapping[str, Any], now: datetime) -> int | None:
-    """Measured when a waking service is running, and kept until the next time."""
+    """The time is measured when a waking service reaches Running, and kept until the next wake."""
     if phase is Phase.RUNNING and before.get("phase") == Phase.WAKING and before.get("since"):
         return int((now - moment_from(before["since"])).total_seconds())
     kept: int | None = before.get("lastStartSeconds")
@@ -170,7 +170,7 @@ def replica_status(replica: ReplicaSeen, pod: str, address: str) -> Status:
 
 
 def copy_status(replica: ReplicaSeen) -> Status:
-    """From the stored measurement, so the status changes no more often than that."""
+    """Uses the stored measurement, so that the status changes no more often than it does."""
     progress = replica.progress
     if progress is None or replica.stopped or not replica.staying:
         return {}
@@ -244,7 +244,7 @@ def ready_message(phase: Phase, up: int, wanted: int) -> str:
 
 
 def idle_condition(phase: Phase, awake: Awake | None) -> Condition:
-    """Whether it is asleep, and what keeps it awake."""
+    """Reports whether the service is asleep, and what keeps it awake."""
     asleep = phase is Phase.IDLE
     return Condition(
         type="Asleep",
@@ -324,7 +324,7 @@ def since(phase: str, before: Mapping[str, Any], now: datetime) -> str:
 def merge_conditions(
     conditions: Sequence[Condition], before: Mapping[str, Any], generation: int, now: datetime
 ) -> list[Status]:
-    """With the time at which the status of each condition last changed."""
+    """Adds to each condition the time at which its status last changed."""
     old = {condition["type"]: condition for condition in before.get("conditions") or ()}
     return [
         condition_status(condition, old.get(condition.type), generation, now)
@@ -348,7 +348,7 @@ def condition_status(
 
 
 def would_change(before: Mapping[str, Any], status: Mapping[str, Any]) -> bool:
-    """Whether writing would change anything; None stands for a missing field.
+    """Checks whether writing would change anything; None means a missing field.
 
     Fields not in `status` belong to others and are ignored.
     """

@@ -10,7 +10,7 @@ from clickhouse_byoc.warehouses.server.zone_safety import quorum_of
 
 
 def write_conditions(status: Mapping[str, Any]) -> list[Condition]:
-    """Empty unless the check of writes has recorded a failure."""
+    """Returns a condition only if the write check has recorded a failure."""
     failure = status.get("writeFailure")
     if not failure:
         return []

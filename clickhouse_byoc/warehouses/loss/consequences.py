@@ -1,4 +1,4 @@
-"""What an open loss means for the warehouse's condition, its backups and its replicas."""
+"""Effects of an open data loss on the warehouse's condition, its backups and its replicas."""
 
 from collections.abc import Iterable
 from datetime import datetime, timedelta
@@ -15,7 +15,7 @@ MAX_NOTICE_DELAY = timedelta(minutes=15)
 
 
 def loss_conditions(warehouse: Warehouse) -> list[Condition]:
-    """Empty without an open loss."""
+    """Returns a condition only while a loss is open."""
     loss, name = warehouse.loss, warehouse.name
     tables = sorted(loss.open_tables, key=lambda table: (not table.lacks_rows, table.name))
     if not tables:
@@ -76,7 +76,7 @@ def missing_from_backups(warehouse: Warehouse | None) -> list[str]:
 
 
 def last_complete_backup(backups: Iterable[Backup], lost_since: datetime | None) -> list[str]:
-    """The name of the newest one that certainly has the lost rows, if there is one."""
+    """Names the newest backup that certainly has the lost rows, if there is one."""
     if lost_since is None:
         return []
     before = lost_since - MAX_NOTICE_DELAY
@@ -85,7 +85,7 @@ def last_complete_backup(backups: Iterable[Backup], lost_since: datetime | None)
 
 
 def why_replica_stays(warehouse: Warehouse | None, rid: str) -> str:
-    """Empty if it may be removed."""
+    """Returns an empty string if the replica may be removed."""
     if warehouse is None or rid not in warehouse.loss.holders:
         return ""
     return (

@@ -11,7 +11,7 @@ from clickhouse_byoc.warehouses.server.parts import NAME
 
 FOLDER = re.compile(rf"(attaching_)?broken(-on-start)?_(?P<part>{NAME.pattern})(_try\d+)?")
 MAX_AWAITED = 5
-"""For each table. They are only shown."""
+"""The limit applies to each table. Awaited parts are recorded only for display."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -21,18 +21,18 @@ class TableReport:
     database: str
     table: str
     counted: int | None = 0
-    """None if Keeper did not answer."""
+    """Number of lost parts that Keeper has counted; None if Keeper did not answer."""
     broken: Mapping[str, str] = field(default_factory=dict)
     """The folder in `detached` of each part that the server has set aside."""
     awaited: Collection[str] = ()
-    """Parts that it wants to fetch, and that no running replica has."""
+    """Parts that the replica wants to fetch, and that no running replica has."""
     empty: Collection[str] = ()
     logged: Collection[str] = ()
-    """Parts that it has given up."""
+    """Parts that the replica has given up as lost."""
 
 
 Reports = Mapping[str, Mapping[str, TableReport]]
-"""By the ID of a replica that answered, then by the UUID of a table."""
+"""Reports by the ID of a replica that answered, then by the UUID of a table."""
 
 
 def part_in(folder: str) -> str | None:

@@ -21,11 +21,11 @@ class Attachment:
     database: str
     table: str
     folder: str | None
-    """None if an interrupted request has already attached it."""
+    """Folder of the copy; None if an interrupted request has already attached the part."""
 
 
 def attachments(loss: Loss, reports: Reports, rid: str) -> Iterator[Attachment]:
-    """Those for one replica."""
+    """Yields the parts to attach on one replica."""
     for table in loss.tables:
         report = reports[rid].get(table.uuid)
         if report is None or not table.parts:
@@ -43,8 +43,8 @@ def attachments(loss: Loss, reports: Reports, rid: str) -> Iterator[Attachment]:
 
 
 def overlapping(table: TableLoss, reports: Reports) -> dict[str, str]:
-    """Parts that may share rows with one that goes first, and that one. Replicas merge at different
-    times, so one can have a merged part and another its sources."""
+    """Returns the parts that may share rows with one that is attached first, each with that part.
+    Replicas merge at different times, so one can have a merged part and another its sources."""
     copies = {
         name for each in reports.values() if table.uuid in each for name in each[table.uuid].broken
     }
@@ -74,7 +74,7 @@ def with_parts(loss: Loss, changed: Mapping[PartKey, LostPart]) -> Loss:
 
 
 def left_out(loss: Loss, reports: Reports, errors: Mapping[PartKey, str]) -> Iterator[str]:
-    """Why rows are still missing after a request."""
+    """Yields the reasons why rows are still missing after a request."""
     for table in loss.open_tables:
         doubtful = overlapping(table, reports)
         for part in (each for each in table.parts if not each.restored):

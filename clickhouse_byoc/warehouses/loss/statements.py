@@ -41,7 +41,7 @@ SELECT id, name FROM (SELECT database, table, name FROM system.parts WHERE rows 
 
 
 def logged_losses(since: datetime | None) -> str:
-    """Only the replica that gave a part up has logged it. The table has no quotes."""
+    """Only the replica that gave a part up has logged it. Table names come without quotes."""
     start = int(since.timestamp()) if since else 0
     return (
         "SELECT DISTINCT splitByChar(' ', message)[2] AS name,"  # noqa: S608 - a number

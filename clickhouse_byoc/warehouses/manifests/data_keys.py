@@ -27,7 +27,7 @@ def keyring_name(warehouse: Warehouse) -> str:
 
 
 def keyring_manifest(warehouse: Warehouse, keys: Sequence[DataKey]) -> Manifest:
-    """Without an owner reference, because the keys must be kept as long as the data."""
+    """The Secret has no owner reference, because the keys must be kept as long as the data."""
     return {
         "apiVersion": "v1",
         "kind": "Secret",

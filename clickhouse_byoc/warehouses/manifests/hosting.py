@@ -44,7 +44,8 @@ def adapt_pod(deployment: Deployment, pod: Manifest) -> Manifest:
 
 
 def adapt_container(deployment: Deployment, hosting: Hosting, container: Manifest) -> Manifest:
-    """Only our own programs see the Secret with the keys. A server sees only the authority."""
+    """Only our own programs mount the Secret with the keys. A server gets only the CA
+    certificate."""
     mounts = list(container.get("volumeMounts", ()))
     if container["image"] == deployment.image_control:
         mounts.append(ACCESS_MOUNT)
@@ -56,7 +57,7 @@ def adapt_container(deployment: Deployment, hosting: Hosting, container: Manifes
 
 
 def default_storage_class(deployment: Deployment) -> str:
-    """Empty for the cluster's default, which is ours in a cluster that we have created."""
+    """An empty name selects the cluster's default, which is ours if we created the cluster."""
     return deployment.hosting.storage_class if deployment.hosting else ""
 
 

@@ -47,7 +47,7 @@ def own_secret(service: Service, rid: str, labels: Mapping[str, str]) -> list[Ma
 
 
 def config_in_secret(data: Mapping[str, bytes]) -> ReplicaConfig:
-    """The reverse of `own_secret`."""
+    """Reverses `own_secret`."""
     if RECORD_KEY not in data:
         return ReplicaConfig()
     record = json.loads(data[RECORD_KEY])
@@ -61,7 +61,7 @@ def config_in_secret(data: Mapping[str, bytes]) -> ReplicaConfig:
 
 
 def own_settings_source(service: Service, rid: str) -> list[Manifest]:
-    """For the projected volume of the configuration."""
+    """Returns the source of the user's settings for the projected configuration volume."""
     if not service.replica_config.digest:
         return []
     items = [{"key": SETTINGS_KEY, "path": SETTINGS_PATH}]

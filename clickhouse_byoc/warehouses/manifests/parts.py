@@ -18,17 +18,17 @@ Manifest = dict[str, Any]
 DATA_FOLDER = "/var/lib/clickhouse"
 PRIORITY_CLASS = "byoc-data"
 STAYS = {"cluster-autoscaler.kubernetes.io/safe-to-evict": "false"}
-"""For pods that node autoscalers must not move, because queries, caches and quorums would suffer.
+"""Marks pods that node autoscalers must not move, because queries, caches and quorums would suffer.
 Only the controller removes them, and empty nodes can then be removed."""
 
 LISTEN_ADDRESS = "LISTEN_ADDRESS"
 LISTENING: Manifest = {"name": LISTEN_ADDRESS, "value": "0.0.0.0"}  # noqa: S104 - of the pod
-"""As in components/kubernetes/containers.py: all addresses of the pod, including localhost, which
-`kubectl port-forward` and clients inside the pod use. The local kubelet only sets the pod's own
-address."""
+"""Binds all addresses of the pod, as components/kubernetes/containers.py does. That includes
+localhost, which `kubectl port-forward` and clients inside the pod use. The local kubelet only sets
+the pod's own address."""
 
 NO_WATCHDOG: Manifest = {"name": "CLICKHOUSE_WATCHDOG_ENABLE", "value": "0"}
-"""Set like this by the entry point of the images, because the kubelet restarts what exits."""
+"""The images' entry point sets this too, because the kubelet restarts a process that exits."""
 
 SERVER_APP, KEEPER_APP = "clickhouse-server", "clickhouse-keeper"
 
@@ -159,6 +159,6 @@ def service_ports(**numbers: int) -> list[Manifest]:
 
 def without_requests(container: Manifest) -> Manifest:
     """No scheduler makes room for a pod with a node name, and the kubelet of a full node rejects
-    it. This one always fits, takes no room from a replica, and is the first to be evicted."""
+    it. A pod without requests always fits, takes no room from a replica, and is evicted first."""
     nothing = {"requests": {"cpu": "0", "memory": "0"}}
     return container | {"resources": container["resources"] | nothing}

@@ -88,8 +88,10 @@ def replica_manifests(
     rid: str,
     seed: SeedRecord | None = None,
 ) -> list[Manifest]:
-    """In creation order: the StatefulSet comes last, because it starts the pod. A seed is not part
-    of the replica's definition."""
+    """Returns the objects in creation order: the StatefulSet comes last, because it starts the pod.
+
+    A seed is not part of the replica's definition.
+    """
     labels = replica_labels(deployment, warehouse, service, rid)
     name = service.replica_name(rid)
     notes = {REQUEST: digest_of(request_of(deployment, warehouse, service))}
@@ -135,7 +137,7 @@ def replica_manifests(
 
 
 def volume_of(deployment: Deployment, warehouse: Warehouse, service: Service) -> tuple[int, str]:
-    """Its size in GiB, and its storage class, which is empty for the default."""
+    """Returns the volume's size in GiB and its storage class, which is empty for the default."""
     volume, classes = warehouse.volume, deployment.fast_storage_classes
     mib_s = volume.fast_mib_s_for(service.size.memory_gib, classes)
     storage_class = classes[mib_s] if mib_s else volume.storage_class
@@ -158,7 +160,8 @@ def config_map(
 
 
 def settings_digest(service: Service) -> str:
-    """Of what changes in running replicas. Empty without any, as on those of earlier releases."""
+    """Hashes the settings that change in running replicas. The digest is empty if there are none,
+    as on replicas of earlier releases."""
     chosen = [*service.settings, *(["mysql"] if service.mysql else [])]
     return hashlib.sha256(json.dumps(chosen).encode()).hexdigest()[:10] if chosen else ""
 
@@ -184,8 +187,8 @@ def replica_labels(
 
 
 def spec_hash(deployment: Deployment, warehouse: Warehouse, service: Service) -> str:
-    """Equal for replicas with the same definition; any difference requires new replicas: at once if
-    the request differs too, otherwise in the maintenance window.
+    """The hash is equal for replicas with the same definition. Any difference requires new
+    replicas: at once if the request differs too, otherwise in the maintenance window.
 
     The image that decrypts data keys and the labels that limit the spread are not included, because
     a new release of ours is no reason to move data. Query settings and the MySQL port change in
@@ -196,7 +199,7 @@ def spec_hash(deployment: Deployment, warehouse: Warehouse, service: Service) ->
 
 
 def full_request(digest: str, settings: str) -> str:
-    """With the query settings: this release cannot write them into the files of an earlier one."""
+    """Appends the query settings, which this release cannot write into an earlier one's files."""
     return f"{digest}/{settings}"
 
 
@@ -310,7 +313,7 @@ def server_container(deployment: Deployment, warehouse: Warehouse, service: Serv
 
 
 def tls_volume(service: Service) -> list[Manifest]:
-    """Readable only by the server, through the group of the pod."""
+    """Only the server can read the volume, through the group of the pod."""
     if service.tls is None:
         return []
     return [{"name": "tls", "secret": {"secretName": service.tls.secret, "defaultMode": 0o440}}]

@@ -29,7 +29,7 @@ PASSWORD_VARIABLE = "OPERATOR_PASSWORD"  # noqa: S105 - its name
 PACKER_MEMORY, UNPACKER_MEMORY = "256Mi", "1Gi"
 """The source's node has little to spare. An init container uses what its server needs anyway."""
 PACK_TIMEOUT = timedelta(minutes=30)
-"""Longer than the controller waits for a replica to start."""
+"""This is longer than the controller waits for a replica to start."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -57,8 +57,8 @@ def packer_name(service: Service, rid: str) -> str:
 def packer(
     deployment: Deployment, warehouse: Warehouse, service: Service, rid: str, source: SourcePod
 ) -> Manifest:
-    """Only pods on one node can share a volume. It has the name label of servers, for their network
-    policies, but no label of a service, so it gets no clients and is not billed."""
+    """Only pods on one node can share a volume. The pod has the name label of servers, for their
+    network policies, but no label of a service, so it gets no clients and is not billed."""
     name = packer_name(service, rid)
     labels = common_labels(SERVER_APP, service.full_name, warehouse.name) | {SEED_LABEL: rid}
     arguments = ["pack", *options(deployment, warehouse, rid, source.rid)]

@@ -38,7 +38,7 @@ ACTIVATOR_OFFSETS = (0, 1)
 """Offsets from the activator's port of a service, for HTTP and for the native protocol."""
 
 TLS_PORTS = {"https": HTTPS_PORT, "native-tls": NATIVE_TLS_PORT}
-"""By port and endpoint name. The activator listens on the same ports for all services."""
+"""Keys are the port and endpoint names. The activator uses the same ports for all services."""
 
 
 def service_manifests(service: Service) -> list[Manifest]:
@@ -85,7 +85,7 @@ def clients(service: Service) -> Manifest:
             ],
         }
     if service.mysql:
-        # By number, because running replicas get the port without a change of their pods.
+        # The target is a number, because running replicas get the port without a pod change.
         _, native = spec["ports"]
         target = native["targetPort"] if spec["selector"] == ACTIVATOR_SELECTOR else MYSQL_PORT
         spec["ports"].append(native | {"name": "mysql", "port": MYSQL_PORT, "targetPort": target})

@@ -23,7 +23,7 @@ def signer_of(deployment: Deployment) -> Signer:
 
 
 def signer_containers(deployment: Deployment, warehouse: Warehouse) -> list[Manifest]:
-    """The first one ends when the server can start. The second one runs beside the server."""
+    """The first container ends when the server can start. The second one runs beside the server."""
     command = signer_of(deployment).command
     if not command:
         return []

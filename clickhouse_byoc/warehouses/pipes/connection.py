@@ -27,15 +27,15 @@ END_OF_NAME = re.compile(r"(?<!%)(?<!%.)[-.\w]{2}$")
 """A choice in braces needs two characters. A longer one would widen the prefix that is listed."""
 MIN_HIDDEN_CHARS = 4
 SECRET_PART = re.compile(r"(?:AccountKey|\bsig)=([^;&]+)")
-"""Of a connection string."""
+"""Matches the secret in a connection string."""
 NAMES = (Credential.USERNAME, Credential.REGISTRY_USERNAME)
-"""Not secret, and often equal to a word that a message needs, such as the name of a database."""
+"""User names are not secret, and often equal a word that a message needs, like a database name."""
 
 
 def bucket_connection(
     source: BucketSource, credentials: Mapping[str, str], external_id: str
 ) -> dict[str, str]:
-    """Never leaves the identity open: the server's own can read every warehouse."""
+    """Always sets an identity, because the server's own can read every warehouse."""
     files = {"format": source.format, "compression_method": source.compression}
     if source.is_blob_storage:
         container, _, path = as_pattern(source.url).removeprefix(BLOB_SCHEME).partition("/")
@@ -112,7 +112,7 @@ def drop_collection(name: str) -> str:
 
 
 def without_credentials(text: str, credentials: Mapping[str, str]) -> str:
-    """Servers and brokers quote what they were sent."""
+    """Hides credentials, because servers and brokers quote what they were sent."""
     values = [value for key, value in credentials.items() if key not in NAMES]
     values += SECRET_PART.findall(credentials.get(Credential.CONNECTION_STRING, ""))
     forms = {

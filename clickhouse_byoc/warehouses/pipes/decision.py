@@ -11,7 +11,7 @@ from clickhouse_byoc.contract.pipes.status import MAX_MESSAGE_CHARS, PipePhase, 
 from clickhouse_byoc.warehouses.pipes.reading import Problem, Reading
 
 FIGURES_INTERVAL = timedelta(seconds=15)
-"""Figures alone are written no more often."""
+"""Minimum time between status writes that change only figures."""
 ACTIVE_PHASES = (PipePhase.SNAPSHOT, PipePhase.RUNNING, PipePhase.DEGRADED)
 
 
@@ -34,7 +34,7 @@ class PipeDecision:
 
 
 def decide(pipe: Pipe, obstacle: Problem | None, reading: Reading) -> PipeDecision:
-    """`obstacle` keeps it from reading, whatever the source does."""
+    """`obstacle` keeps the pipe from reading, whatever the source does."""
     status = pipe.status
     halt = PipeAction.WAIT if reading.halted else PipeAction.HALT
     if pipe.deleting:
@@ -63,7 +63,7 @@ def decide(pipe: Pipe, obstacle: Problem | None, reading: Reading) -> PipeDecisi
 
 
 def after_error(pipe: Pipe, decision: PipeDecision | None, problem: Problem) -> PipeDecision:
-    """What to report if the pass could not observe, or could not take the decided step."""
+    """Returns what to report if the pass could not observe, or could not take the decided step."""
     if decision and decision.phase in (PipePhase.FAILED, PipePhase.COMPLETED):
         return decision
     if pipe.deleting:

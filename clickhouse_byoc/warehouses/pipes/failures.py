@@ -1,4 +1,4 @@
-"""Tell errors that pass from those that must stop a pipe.
+"""Distinguishes transient errors from those that must stop a pipe.
 
 An insert is not atomic across views. If one fails, the destination may keep the rows, while the
 source delivers them again. That repeats for as long as the view fails.
@@ -11,12 +11,12 @@ from clickhouse_byoc.contract.pipes.model import LOCAL_DATABASE, Destination
 from clickhouse_byoc.warehouses.pipes.reading import Problem
 
 MAX_FAILED_INSERTS = 2
-"""The next one stops the pipe."""
+"""One more failed insert stops the pipe."""
 MAX_ERROR_CHARS = 600
 VIEW = re.compile(r"while pushing to view (\S+?)[:.]?(?:\s|$)")
 CODE = re.compile(r"\(([A-Z][A-Z0-9_]{3,})\)")
 BAD_RECORD, BAD_VALUE = "bad record", "Bad value: "
-"""The first is followed by the path of a file and the cause, in hexadecimal."""
+"""BAD_RECORD is followed by the path of a file and the cause, in hexadecimal."""
 NAMED_FILE = re.compile(rf"{BAD_RECORD} ((?:[0-9A-F]{{2}})+) ((?:[0-9A-F]{{2}})+)")
 OMITTED = re.compile(r"Cannot insert NULL value into a column .*\(while reading header\)")
 REGISTRY_DOWN = "the schema registry does not answer, or refuses the login"
@@ -27,7 +27,7 @@ INTERRUPTIONS = frozenset(
         *("QUERY_WAS_CANCELLED", "ABORTED", "TABLE_IS_BEING_RESTARTED", "DEADLOCK_AVOIDED"),
     }
 )
-"""They hit all tables of a replica alike, so no table keeps the rows."""
+"""These errors hit all tables of a replica alike, so no table keeps the rows."""
 PRESSURE = frozenset(
     {
         *("TOO_MANY_PARTS", "MEMORY_LIMIT_EXCEEDED", "NOT_ENOUGH_SPACE", "S3_ERROR"),
@@ -35,11 +35,11 @@ PRESSURE = frozenset(
         *("TOO_MANY_SIMULTANEOUS_QUERIES", "CANNOT_SCHEDULE_TASK", "UNFINISHED", BLOB_ERROR),
     }
 )
-"""They pass. In a user's view they still multiply rows."""
+"""These errors are transient, but in a user's view they still duplicate rows."""
 
 
 def find_failure(errors: Sequence[str]) -> Problem | None:
-    """`errors` are the recent ones of all replicas, one for each attempt, the newest last."""
+    """`errors` are the recent errors of all replicas, one for each attempt, the newest last."""
     lasting = [error for error in errors if is_lasting_insert_error(error)]
     if len(lasting) <= MAX_FAILED_INSERTS:
         return None
@@ -75,7 +75,7 @@ def is_insert_error(error: str) -> bool:
 
 
 def is_passing(error: str) -> bool:
-    """For an error of a statement."""
+    """Checks whether the error of a statement is transient."""
     return code_of(error) in INTERRUPTIONS | PRESSURE | {"", "AUTHENTICATION_FAILED"}
 
 
@@ -88,7 +88,7 @@ def is_fault_of_file(error: str, key: str) -> bool:
 
 
 def names_bad_record(error: str, key: str) -> bool:
-    """Another attempt cannot help. The path may start with the bucket."""
+    """Retrying such a file cannot help. The path in the error may start with the bucket."""
     if (found := NAMED_FILE.search(error)) is None:
         return False
     path = decode(found[1])
@@ -111,7 +111,7 @@ def code_of(error: str) -> str:
 
 
 def summary(error: str) -> str:
-    """Without the stack trace and the server's framing."""
+    """Returns the message without the stack trace and the server's framing."""
     if found := NAMED_FILE.search(error):
         return decode(found[2])
     if REGISTRY_DOWN in error.partition(": while")[0]:

@@ -75,13 +75,13 @@ class Field:
     name: str
     column: Column
     read_as: str
-    """Its type in the queue; empty if the queue does not read it."""
+    """The field's type in the queue; empty if the queue does not read it."""
     value: str
     aliases: Mapping[str, str] = field(default_factory=dict)
     problems: Mapping[str, str] = field(default_factory=dict)
     """Messages by their conditions."""
     is_empty: str = ""
-    """A condition; empty if that cannot be told."""
+    """SQL condition that the field is empty; empty if that cannot be determined."""
     clause: str = ""
 
 
@@ -121,7 +121,7 @@ class Layout:
         return found
 
     def array_field(self, name: str, column: Column) -> Field | None:
-        """None unless it is an array whose elements can be checked."""
+        """Returns None unless the column is an array whose elements can be checked."""
         if not column.type.startswith("Array("):
             return None
         kind, strict = column.type.removeprefix("Array(")[:-1], self.pipe.strict
@@ -155,7 +155,7 @@ class Layout:
         return Column(name=column.name, type=stored) if is_scalar else column
 
     def default_of(self, column: Column) -> str:
-        """Empty also if it needs a column that the pipe does not fill."""
+        """Returns "" if there is no default, or it needs a column that the pipe does not fill."""
         expression = str(self.table.get(column.name, {}).get("default_expression", ""))
         others = self.table.keys() - {each.name for each in self.pipe.destination.columns}
         named = {name.decode() for name in names_in(Statement.parse(expression.encode()))}
@@ -234,7 +234,7 @@ class Layout:
 
     @property
     def aliases(self) -> str:
-        """For WITH."""
+        """Returns the aliases for the WITH clause."""
         problems = {when: text for each in self.fields for when, text in each.problems.items()}
         if self.pipe.strict and len(self.read) > 1 and all(each.is_empty for each in self.read):
             nothing = " AND ".join(each.is_empty for each in self.read)
@@ -272,7 +272,7 @@ def is_misread(given: str, reader: Reader) -> str:
 
 
 def in_path(name: str) -> str:
-    """As Spark, Athena and Firehose write it."""
+    """Extracts a field from a `name=value` folder, as written by Spark, Athena and Firehose."""
     after = f"splitByString({literal(f'/{name}=')}, {PATH})[2]"
     found = f"decodeURLComponent(extract({after}, '^([^/]*)/'))"
     return f"CAST(nullIf(nullIf({found}, ''), '__HIVE_DEFAULT_PARTITION__'), 'Nullable(String)')"

@@ -17,22 +17,22 @@ from clickhouse_byoc.warehouses.server.statements import identifier, literal
 ERROR_WINDOW_S = 120
 LISTING_TIMEOUT_S = 50
 MAX_COMPARED_FILES = 200_000
-"""More are only counted, to bound the memory of the controller."""
+"""Further files are only counted, to bound the memory of the controller."""
 FILE_KEY = "substring(_path, position(_path, '/') + 1)"
 """In a listing, the path begins with the bucket."""
 RETRIED = ".retriable"
 """Suffix of the node of a file whose last attempt failed."""
 MAX_ATTEMPTS = 3
 MAX_FILES_PER_GIB = 500_000
-"""Of Keeper's memory. Their nodes take about a quarter of it."""
+"""The limit is per GiB of Keeper's memory. The files' nodes take about a quarter of it."""
 
 
 @dataclass(frozen=True, kw_only=True)
 class Progress:
-    """As Keeper has it. The name of a file's node is the hash of its key."""
+    """Progress as stored in Keeper. The name of a file's node is the hash of its key."""
 
     loaded: Collection[str] = ()
-    """Empty if there are too many."""
+    """The loaded files; empty if there are too many."""
     loaded_count: int = 0
     failed: Collection[str] = ()
     retried: Mapping[str, bytes] = field(default_factory=dict)
@@ -46,11 +46,12 @@ class Files:
     oldest_waiting_s: int
     failed: int
     identical: int = 0
-    """The queue deduplicates by ETag, so the table takes such a file for a repetition."""
+    """Number of files that the table takes for repetitions, because the queue deduplicates by
+    ETag."""
     bad: tuple[BadFile, ...] = ()
     overflow: Problem | None = None
     hopeless: bool = False
-    """Some file should be given up."""
+    """At least one file should be given up."""
     stuck: BadFile | None = None
     """A file that fails for a reason outside of it."""
     folders: tuple[str, ...] = ()
@@ -95,7 +96,8 @@ WHERE _size > 0 SETTINGS max_execution_time = {LISTING_TIMEOUT_S}, s3_retry_atte
 
 
 def field_names_query(pipe: Pipe, source: BucketSource, digest: str, path: str) -> str:
-    """Of one file, as `names`. Empty for a format whose names cannot be read on their own."""
+    """Selects the field names of one file as `names`. The query is empty for a format whose names
+    cannot be read on their own."""
     separator = literal("\t" if source.format.startswith("Tab") else source.delimiter or ",")
     header = f"arrayMap(name -> trim(BOTH '\" \r\ufeff' FROM name), splitByChar({separator}, line))"
     ways = {
@@ -140,7 +142,7 @@ def count_files(listing: Mapping[str, Any], progress: Progress, keeper_gib: int)
 
 
 def errors_query(pipe: Pipe, now: datetime) -> str:
-    """Since the last change of the pipe. Only the server's log has them."""
+    """Selects errors since the last change of the pipe. Only the server's log has them."""
     changed_at = pipe.status.updated_at if pipe.is_current else None
     window_s = min(int((now - (changed_at or now)).total_seconds()), ERROR_WINDOW_S)
     return f"""
@@ -183,7 +185,7 @@ def with_files(reading: Reading, files: Files, source: BucketSource) -> Reading:
 
 
 def failure_at_end(files: Files, source: BucketSource) -> Problem | None:
-    """For a pipe that runs once, and has no file left to read."""
+    """Returns the failure, if any, of a pipe that runs once and has no file left to read."""
     if files.failed:
         first = files.bad[0]
         count = f"{files.failed} of {files.failed + files.loaded} files could not be loaded"

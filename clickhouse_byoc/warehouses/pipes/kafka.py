@@ -1,4 +1,4 @@
-"""What the Kafka consumers of a pipe say about it."""
+"""State of a pipe as reported by its Kafka consumers."""
 
 import json
 import re
@@ -29,9 +29,9 @@ class Consumer:
     connected: bool = False
     lag: int | None = None
     errors: tuple[tuple[int, str], ...] = ()
-    """With their age in seconds."""
+    """Each error with its age in seconds."""
     starts: Mapping[str, int | None] = field(default_factory=dict, hash=False)
-    """By TOPIC/PARTITION: where it has begun to read; None for one that it does not read."""
+    """Start offsets by TOPIC/PARTITION; None for a partition that the consumer does not read."""
 
 
 def consumers_query(pipe: Pipe) -> str:
@@ -72,7 +72,7 @@ def consumer_from(row: Mapping[str, Any]) -> Consumer:
 
 
 def start_note(consumers: Sequence[Consumer]) -> dict[str, str]:
-    """Empty until all partitions are being read."""
+    """Returns no note until all partitions are being read."""
     starts = {}
     for place in sorted({place for each in consumers for place in each.starts}):
         known = [offset for each in consumers if (offset := each.starts.get(place)) is not None]
@@ -98,7 +98,7 @@ WHERE event_date >= yesterday() AND event_time >= now() - 3600
 
 
 def gap_note(pipe: Pipe, logged: Sequence[str]) -> dict[str, str]:
-    """It stays until the pipe is started again."""
+    """The note stays until the pipe is started again."""
     token, _, noted = pipe.status.notes.get(GAP_NOTE, "").partition(" ")
     place = (noted if token == pipe.restart_token.replace(" ", "_") else "") or next(
         (" at offset ".join(found.groups()) for each in logged if (found := GAP.search(each))), ""
@@ -126,7 +126,7 @@ def partition_lags(statistics: Mapping[str, Any], assigned: Sequence[Any]) -> It
 
 
 def errors_of(consumers: Sequence[Consumer]) -> list[tuple[int, str]]:
-    """The newest last."""
+    """The newest error comes last."""
     return sorted((error for each in consumers for error in each.errors), reverse=True)
 
 

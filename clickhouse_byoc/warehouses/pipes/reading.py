@@ -20,16 +20,16 @@ class Reading:
     halted: bool = False
     """Nothing reads, so `halt` has nothing to do."""
     starting: Problem | None = None
-    """It is in place, and waits for this before it reads."""
+    """The pipe is in place, and waits for this before it reads."""
     snapshot: bool = False
     complete: bool = False
-    """It has loaded all that it will ever load."""
+    """The pipe has loaded all that it will ever load."""
     trouble: Problem | None = None
-    """It keeps trying: the pipe is Degraded."""
+    """A problem that the pipe keeps retrying; it is Degraded meanwhile."""
     failure: Problem | None = None
-    """It must not go on: the pipe is halted, and Failed until its spec changes."""
+    """A problem that halts the pipe; it is Failed until its spec changes."""
     figures: Figures = field(default_factory=Figures)
     bad_files: tuple[BadFile, ...] | None = None
-    """None keeps those in the status."""
+    """None keeps the bad files that are already in the status."""
     notes: Mapping[str, str] = field(default_factory=dict, hash=False)
     """Added to `status.notes` before the pass acts. An empty value removes a note."""

@@ -10,7 +10,7 @@ from clickhouse_byoc.warehouses.server.statements import identifier, literal
 
 MAX_MESSAGES, MAX_ROWS = 100, 10
 MAX_SAMPLE_BYTES = 100_000
-"""In hexadecimal, they have to fit into one statement."""
+"""The samples have to fit into one statement in hexadecimal."""
 PADDED = "'^[-+]?0[0-9]'"
 SAMPLED_ROWS = 25_000
 SAMPLE_WAIT_MS = 5000
@@ -28,7 +28,7 @@ def bucket_function(pipe: Pipe) -> str:
 
 
 def sampled_source(pipe: Pipe, source: KafkaSource) -> KafkaSource:
-    """Whole messages, in a consumer group of its own."""
+    """Reads whole messages, in a separate consumer group."""
     group = f"{source.consumer_group or 'clickpipes'}-sample-{pipe.uid[:8]}"
     return replace(source, format="RawBLOB", consumer_group=group, from_beginning=True)
 
@@ -52,7 +52,8 @@ def messages_query(pipe: Pipe, source: KafkaSource) -> str:
 
 
 def messages_functions(source: KafkaSource, messages: Sequence[str]) -> list[str]:
-    """One for each version of the schema, the newest first. An Avro message starts with its own."""
+    """Returns a table function for each schema version, the newest first. An Avro message starts
+    with its schema."""
     if source.format != "JSONEachRow":
         start = 10 if source.format == "AvroConfluent" else None
         versions = {
@@ -68,7 +69,7 @@ def messages_functions(source: KafkaSource, messages: Sequence[str]) -> list[str
 
 
 def padded_numbers_query(function: str, names: Sequence[str]) -> str:
-    """Those of the fields that have a value such as the postal code 01067, if read as texts."""
+    """Selects the fields whose text has a padded number, such as the postal code 01067."""
     found = (
         f"if(max(match(toString({identifier(n)}), {PADDED})), {literal(n)}, '')" for n in names
     )
@@ -77,7 +78,7 @@ def padded_numbers_query(function: str, names: Sequence[str]) -> str:
 
 
 def columns_query(pipe: Pipe) -> str:
-    """Those of an existing destination that an insert can fill."""
+    """Selects the columns of an existing destination that an insert can fill."""
     place = pipe.destination
     return (
         "SELECT name, type, default_expression FROM system.columns"  # noqa: S608

@@ -32,7 +32,7 @@ def sync_destination(pipe: Pipe) -> str:
 
 
 def rows_query(pipe: Pipe, view: str) -> str:
-    """For a minute that has been flushed to the log."""
+    """Counts the rows written during a recent minute that has been flushed to the log."""
     name = literal(f"{LOCAL_DATABASE}.{Names(pipe).local(view)}")
     return f"""
 SELECT sum(written_rows) AS rows FROM system.query_views_log

@@ -28,7 +28,7 @@ from clickhouse_byoc.warehouses.server.statements import identifier, literal
 
 CREATE_DATABASE = f"CREATE DATABASE IF NOT EXISTS {LOCAL_DATABASE} ENGINE = Memory"
 QUEUE, FEED, INBOX, ROWS, ERRORS = PARTS = ("queue", "feed", "inbox", "rows", "errors")
-"""In the order in which they are removed. A queue that outlives its view can skip a batch."""
+"""The parts are listed in removal order. A queue that outlives its view can skip a batch."""
 
 ERROR_COLUMNS = {
     "topic": ("String", "_topic"),
@@ -76,18 +76,18 @@ class Names:
 
     @property
     def keeper_path(self) -> str:
-        """Which files have been loaded."""
+        """Keeper records under this path which files have been loaded."""
         return f"{self.keeper_folder}/queue"
 
 
 def managed_tables(pipe: Pipe) -> dict[str, str]:
-    """The statement that creates the destination by its name, if that is up to the controller."""
+    """Maps the destination's name to its CREATE statement, if the controller creates the table."""
     place = pipe.destination
     return {place.table: create_destination(place)} if place.managed else {}
 
 
 def create_destination(destination: Destination) -> str:
-    """Synchronized to disk, because the source forgets a row as soon as its insert has ended."""
+    """Inserts are synced to disk, because the source forgets a row once its insert has ended."""
     table, names = destination.definition, {each.name for each in destination.columns}
     key = ", ".join(identifier(each) if each in names else each for each in table.sorting_key)
     summed = ", ".join(map(identifier, table.summed_columns))
@@ -225,7 +225,7 @@ def create_queue(layout: Layout, engine: str, settings: Settings, digest: str) -
 
 
 def comment(mark: str) -> str:
-    """By which the controller knows whether a queue is up to date."""
+    """The comment shows the controller whether a queue is up to date."""
     return f" COMMENT {literal(mark)}"
 
 
@@ -240,7 +240,7 @@ def create_view(
 
 
 def require_columns(pipe: Pipe) -> str:
-    """A view discards the values of a column that its target has lost. With this it fails."""
+    """A view discards the values of a column that its target has lost. This check makes it fail."""
     place = pipe.destination
     among = ", ".join(literal(each.name) for each in place.columns)
     found = f"SELECT count() FROM ({column_names_query(place)}) WHERE name IN ({among})"  # noqa: S608

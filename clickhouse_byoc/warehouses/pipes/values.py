@@ -21,7 +21,7 @@ class Reader:
     """Expressions that never throw."""
 
     value: str
-    """NULL for a text that is not understood."""
+    """The expression yields NULL for a text that is not understood."""
     exact: str = "1"
 
 
@@ -86,7 +86,7 @@ def moment_reader(name: str, text: str, digits: str, zone: str, *, may_cut: bool
         value = f"if(toYear({wide}) BETWEEN 1900 AND 2261, {finer}, NULL)"
     has_year = f"position({text}, toString(toYear({wide}))) > 0"
     is_usual = f"toYear({wide}) BETWEEN 1901 AND 2298 AND match({text}, '[1-9][0-9]{{3}}')"
-    is_recent = f"startsWith({text}, '20') AND substring({text}, 5, 1) = '-'"  # cheap to tell
+    is_recent = f"startsWith({text}, '20') AND substring({text}, 5, 1) = '-'"  # a cheap check
     exact = f"({is_recent} OR length({text}) < 8 OR {has_year} OR {is_usual})"
     if precision > MICROSECONDS:
         return Reader(value, exact)
@@ -97,6 +97,6 @@ def moment_reader(name: str, text: str, digits: str, zone: str, *, may_cut: bool
 
 
 def integer_reader(type_name: str, number: str) -> Reader:
-    """For a number of a wider type."""
+    """Reads an integer from a number of a wider type."""
     value = f"accurateCastOrNull(toInt128({number}), {literal(bare_type(type_name))})"
     return Reader(value, f"{number} = trunc({number})")

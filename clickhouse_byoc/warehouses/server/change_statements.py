@@ -47,7 +47,7 @@ def drop_time(name: str, since: datetime) -> str:
 
 
 def create_time(name: str, since_us: int) -> str:
-    """Like `drop_time`, for a client's CREATE of the database or of anything in it."""
+    """Works like `drop_time`, for a client's CREATE of the database or of anything in it."""
     kind = "query_kind = 'Create' AND is_initial_query AND user NOT IN ('', 'byoc_operator')"
     return first_logged_time(name, f"{kind} AND NOT startsWith(query, '/* ddl_entry')", since_us)
 

@@ -61,7 +61,7 @@ METADATA_HEADERS = (
 send them. Servers accept a colon in a name, where it ends for the receiver."""
 
 GOOGLE_PROTOS = "/usr/share/clickhouse/protos/"
-"""In the official image. The server looks there only if its configuration says so."""
+"""This is the path in the official image. The server looks there only if configured to."""
 
 INSERT_LOG = "asynchronous_insert_log"
 SYSTEM_LOGS = (
@@ -290,7 +290,7 @@ def tables(
 
 
 def system_logs() -> dict[str, Node]:
-    """On the replica's own volume, to keep them out of the data bucket."""
+    """Keeps the logs on the replica's own volume, out of the data bucket."""
     common: dict[str, Node] = {
         "database": "system",
         "partition_by": "event_date",

@@ -34,7 +34,7 @@ OWN_FIELDS = {"merge_tree": Group.MERGE_TREE, "macros": Group.MACROS}
 SERVER_GROUPS = (Group.SETTINGS, Group.SECRET_SETTINGS)
 
 Objection = tuple[str, str]
-"""What is wrong, phrased to follow the name; and how to fix it. Never the value."""
+"""What is wrong, phrased to follow the name, and how to fix it. It never contains the value."""
 REMOVE, ON_WAREHOUSE = "Remove it", "Set it on the warehouse"
 
 
@@ -52,7 +52,8 @@ class ConfigProblem:
 def config_problems(
     config: ServerConfig, warehouse: ServerConfig | None = None
 ) -> Iterator[ConfigProblem]:
-    """For the configuration of a service, `warehouse` is that of its warehouse."""
+    """When checking a service's configuration, `warehouse` is the configuration of its
+    warehouse."""
     for entry in config.entries:
         found = (
             check_name(entry)
@@ -116,7 +117,7 @@ def check_overlap(entry: Entry, config: ServerConfig, warehouse: ServerConfig) -
 
 
 def check_for_service(entry: Entry, warehouse: ServerConfig) -> Objection | None:
-    """All services have the same tables."""
+    """Refuses values that must not differ, because all services have the same tables."""
     if entry.group is Group.MACROS:
         known = entry.name in warehouse.values(Group.MACROS)
         wrong = "would be missing on other services, which have the same tables"

@@ -26,7 +26,7 @@ KEYS = {
 """The keys of the Secret that belong to each credential."""
 READ_AT_START = ("interserver_password", "cluster_secret")
 COPY_FILE = "credentials.json"
-"""One file, so that a key that was removed from the Secret also leaves the copy."""
+"""The copy is a single file, so a key that was removed from the Secret also leaves the copy."""
 LOST = "CredentialsLost"
 
 
@@ -37,7 +37,7 @@ class CredentialsSeen:
     exists: bool
     restorable: tuple[str, ...] = ()
     lost: tuple[str, ...] = ()
-    """The copy lacks these too."""
+    """Credentials that the copy lacks too."""
 
 
 def random_password() -> str:
@@ -94,7 +94,7 @@ def repair_of(data: Mapping[str, str], source: Mapping[str, str]) -> dict[str, s
 
 
 def with_repair(data: Mapping[str, str], repair: Mapping[str, str | None]) -> dict[str, str]:
-    """Without keys that are not ours."""
+    """Applies the repair and drops keys that are not ours."""
     merged = {**data, **repair}
     return {key: value for keys in KEYS.values() for key in keys if (value := merged.get(key))}
 

@@ -16,7 +16,7 @@ RELOAD_COLLECTIONS = "CREATE NAMED COLLECTION reload AS a = 1; DROP NAMED COLLEC
 PART = r"(?:`[^`]+`|\w+)"
 TARGET = literal(rf"^CREATE MATERIALIZED VIEW {PART}\.{PART} TO ({PART}\.{PART})")
 
-# A new table is read-only for a moment.
+# A new table is briefly read-only.
 FAULTS = f"""
 SELECT kind, database, name, id, extract(text, {ERROR_NAME}) AS error FROM (
     SELECT 'mutation' AS kind, database, table AS name, mutation_id AS id,

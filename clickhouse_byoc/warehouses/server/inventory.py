@@ -27,7 +27,7 @@ WITHOUT_LOCAL_ROWS = re.compile(
 """Table engines whose rows are on all replicas, in other tables, or outside the warehouse."""
 COUNTED = re.compile(".*MergeTree|Memory|Set|Join")
 NOT_COUNTED = ("Log", "TinyLog", "StripeLog", "File", "EmbeddedRocksDB")
-"""The server does not always know their number of rows, so they are read."""
+"""The server does not always know the row count of these engines, so their tables are read."""
 DATABASE_ENGINES = re.compile(
     "Replicated|Atomic|Ordinary|Memory|Lazy|Overlay|Dictionary|Backup|Filesystem|URL|S3|HDFS"
     "|Remote(Secure)?|MySQL|PostgreSQL|SQLite|DataLakeCatalog"
@@ -58,10 +58,10 @@ FREEZE = re.compile(
 
 
 class Check(StrEnum):
-    """What is about to be lost, and so has to exist elsewhere."""
+    """The kind of data that is about to be lost, and so has to exist elsewhere."""
 
     DETACHED = "Detached"
-    """New replicas take over its clients. They copy no detached data."""
+    """New replicas take over the replica's clients. They copy no detached data."""
     MEMORY = "Memory"
     """The server restarts."""
     EVERYTHING = "Everything"
@@ -88,7 +88,7 @@ class TableSeen:
     name: str
     engine: str
     has_rows: bool | None
-    """None if the engine is not on a list, or did not say."""
+    """The value is None if the engine is not on a list, or did not report its rows."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -172,8 +172,8 @@ def detached_tables(leaving: Iterable[Stored], held: Iterable[Stored]) -> Iterat
 
 
 def frozen_parts(logged: Iterable[tuple[str, str]]) -> Iterator[Finding]:
-    """From statements and their tables, oldest first. The server numbers a FREEZE without a name,
-    so the next UNFREEZE of its table counts for it."""
+    """`logged` has statements and their tables, oldest first. The server numbers a FREEZE without a
+    name, so the next UNFREEZE of its table counts for it."""
     frozen: dict[tuple[str, str], None] = {}
     for statement, table in logged:
         found = FREEZE.search(statement)

@@ -11,7 +11,7 @@ from clickhouse_byoc.warehouses.server.statements import identifier
 
 TIME, SIZE = "prefer_fetch_merged_part_time_threshold", "prefer_fetch_merged_part_size_threshold"
 FETCH = f"{TIME} = 3, {SIZE} = 1"
-"""These values also tell our change from that of a user."""
+"""These values also distinguish our change from that of a user."""
 
 UNFINISHED = """
 SELECT database, table, mutation_id AS id, latest_fail_reason != '' AS fails
@@ -38,11 +38,11 @@ class Mutation(NamedTuple):
 
 
 Unfinished = Mapping[Mutation, bool]
-"""Of one replica: whether each fails."""
+"""Maps each unfinished mutation of one replica to whether it fails."""
 
 
 def tables_to_fetch(replicas: Collection[Unfinished]) -> set[Table]:
-    """Those with a mutation that fails on one replica, and that another has finished."""
+    """Returns the tables with a mutation that fails on one replica and has finished on another."""
     failing = {mutation for each in replicas for mutation, fails in each.items() if fails}
     return {each.table for each in failing if any(each not in other for other in replicas)}
 

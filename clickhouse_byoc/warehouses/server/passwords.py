@@ -118,8 +118,10 @@ def secret_of(warehouse: Warehouse) -> str:
 
 
 def collections_key(data: Mapping[str, str], credentials: Mapping[str, str]) -> str:
-    """Never changes, because servers do not start with another key. It is derived, so that it is
-    the same again if the Secret is deleted."""
+    """The key never changes, because servers do not start with another one.
+
+    It is derived, so that it is the same again if the Secret is deleted.
+    """
     seed = f"named collections/{password_in(credentials, 'cluster_secret')}"
     kept = base64.b64decode(data.get(COLLECTIONS_KEY, "")).decode()
     return kept or hashlib.sha256(seed.encode()).hexdigest()
@@ -149,8 +151,8 @@ def read_accepted(data: Mapping[str, str]) -> dict[str, Accepted]:
 
 
 def users_file(accepted: Mapping[str, Accepted], *, several: bool) -> str:
-    """Merged into users.xml, which contains all other settings of our two users. Those for MySQL
-    clients are here as a whole, because they come and go while the servers run."""
+    """The file is merged into users.xml, which contains all other settings of our two users. Users
+    for MySQL clients are defined entirely here, because they come and go while the servers run."""
     users: dict[str, Node] = {}
     profiles: dict[str, Node] = {}
     for user, one in accepted.items():

@@ -1,4 +1,4 @@
-"""When the patch part of a lightweight update is no longer needed, and the SQL that drops it."""
+"""Finds patch parts of lightweight updates that are no longer needed, and drops them with SQL."""
 
 from collections.abc import Collection
 

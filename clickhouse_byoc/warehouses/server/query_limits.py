@@ -6,7 +6,7 @@ MEMORY_PERCENT = 80
 """Share of the replica's memory that one query may use."""
 QUERIES_PER_CPU = 100
 RESERVED_QUERIES = 20
-"""For the controller, which takes a replica that refuses its probe for a failed one."""
+"""These are kept for the controller, which treats a replica that refuses its probe as failed."""
 
 
 def query_limits(size: Size) -> dict[str, int]:

@@ -36,7 +36,7 @@ MAX_FILE_NAME_LENGTH = 200
 @dataclass(frozen=True, kw_only=True)
 class Layer:
     owner: str
-    """Such as `warehouse main`."""
+    """Names the owner, such as `warehouse main`."""
     config: ServerConfig
     files: Files | None = field(default_factory=dict, repr=False)
     """The content of its Secret; None if there is no such Secret of a user."""
@@ -121,7 +121,7 @@ def all_files(warehouse: Layer, service: Layer) -> Files:
 
 
 def secret_values(layer: Layer) -> dict[str, str]:
-    """Without the line break with which editors end a file."""
+    """Strips the line break with which editors end a file."""
     files = layer.files or {}
     return {
         name: files[key].decode(errors="surrogateescape").rstrip("\r\n")

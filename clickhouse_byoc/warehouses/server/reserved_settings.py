@@ -80,12 +80,12 @@ TABLE_SETTINGS_OF_REPLICA = (
     *("max_replicated_*_network_bandwidth", "number_of_free_entries_in_pool_*"),
     *("max_concurrent_queries", "max_partitions_to_read"),
 )
-"""They concern only the replica that has them. Any replica can assign merges and clean up Keeper
-for all others, and the results of a merge must be equal, so other settings cannot differ."""
+"""These settings concern only the replica that has them. Any replica can assign merges and clean up
+Keeper for all others, and the results of a merge must be equal, so other settings cannot differ."""
 
 
 def why_setting_is_reserved(path: str) -> str:
-    """Empty if users may set it. `path` has no indexes."""
+    """Returns an empty string if users may set the setting. `path` has no indexes."""
     if any(path == each or path.startswith(f"{each}.") for each in ADJUSTABLE):
         return ""
     section = path.partition(".")[0]
@@ -114,14 +114,14 @@ def matches(name: str, patterns: tuple[str, ...]) -> bool:
 
 @cache
 def names_below(section: str) -> frozenset[str]:
-    """What any configuration of the product has in a section, or at the top level."""
+    """Returns the names in a section, or at the top level, of any configuration of the product."""
     roots = map(ElementTree.fromstring, sample_configs())
     path = f"{section}/*" if section else "*"
     return frozenset(element.tag for root in roots for element in root.findall(path))
 
 
 def sample_configs() -> Iterator[str]:
-    """Together they have every key, so that turning on a feature never makes a configuration
+    """Together the samples have every key, so that turning on a feature never makes a configuration
     invalid. An image without a version gets the settings of all versions."""
     deployment = Deployment(backup_bucket="backups")
     warehouse = Warehouse(

@@ -34,7 +34,7 @@ QUERY_SETTINGS = {
     "async_insert": Setting(1, since=(26, 3)),
     # Since 26.9 the default is ZSTD, which the Java clients cannot read.
     "network_compression_method": Setting("LZ4"),
-    # For queries with enable_parallel_replicas. This cluster has the replicas of one service.
+    # Queries with enable_parallel_replicas use this cluster: the replicas of one service.
     "cluster_for_parallel_replicas": Setting("default"),
     # The client's replica chooses the parts and reads all subqueries, because another may lag.
     "parallel_replicas_local_plan": Setting(1, since=(25, 3)),
@@ -61,7 +61,7 @@ PINNED_SETTINGS = {
     "dynamic_disk_allow_from_zk": Setting(0, since=(26, 7)),
     "dynamic_disk_allow_include": Setting(0, since=(26, 7)),
 }
-"""No query, user or profile can change them. A dictionary can: docs/security.md."""
+"""No query, user or profile can change these settings. A dictionary can: docs/security.md."""
 
 TABLE_SETTINGS = {
     # Otherwise loading a table lists every disk, and fails if the backup bucket refuses.

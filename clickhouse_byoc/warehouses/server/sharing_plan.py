@@ -1,4 +1,4 @@
-"""Whether the local tables of one or more replicas can become one replicated database."""
+"""Checks whether the local tables of one or more replicas can become one replicated database."""
 
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Mapping, Sequence
@@ -10,11 +10,11 @@ HIDDEN = "[HIDDEN]"
 
 
 class NotShareableError(Exception):
-    """The message says why."""
+    """The database cannot be shared; the message says why."""
 
 
 class NotYetError(NotShareableError):
-    """The reason passes without a user's help."""
+    """The obstacle is temporary and needs no action from a user."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -25,13 +25,13 @@ class LocalTable:
     engine: str
     uuid: str
     definition: str
-    """As it would be in the replicated database."""
+    """The definition as it would be in the replicated database."""
     rows: int = 0
     changing: bool = False
-    """It has unfinished mutations, which its parts do not show yet."""
+    """The table has unfinished mutations, which its parts do not show yet."""
     patched: bool = False
     path: str = ""
-    """In Keeper, if it is replicated."""
+    """The table's path in Keeper, if it is replicated."""
     replicas: int = 0
 
     @property
@@ -119,8 +119,8 @@ def target_of(table: LocalTable, old: Iterable[LocalTable], new: Mapping[str, st
 
 
 def partitions_left(name: str, source: Iterable[PartSeen], target: Sequence[PartSeen]) -> list[str]:
-    """After an interruption. A partition is attached in one step, and its parts keep their hash.
-    The target forgets them some minutes after it has merged them."""
+    """Returns the partitions still to attach after an interruption. A partition is attached in one
+    step, and its parts keep their hash. The target forgets them some minutes after merging them."""
     wanted: dict[str, Counter[str]] = defaultdict(Counter)
     for part in source:
         if part.active:

@@ -37,7 +37,7 @@ def tables_of(database: str) -> str:
 
 
 def parts_of(database: str, table: str) -> str:
-    """Includes parts that were merged in the last minutes."""
+    """The query includes parts that were merged in the last minutes."""
     return (
         "SELECT name, partition_id, active, hash_of_all_files AS hash"  # noqa: S608 - quoted
         f" FROM system.parts WHERE database = {literal(database)} AND table = {literal(table)}"
@@ -87,7 +87,7 @@ def fetch_parts(database: str, name: str) -> str:
 
 
 def attach(target: tuple[str, str], source: tuple[str, str], partition: str | None) -> str:
-    """All partitions for None. Creates hard links to the parts, so this replica copies no data."""
+    """None means all partitions. Parts are hard-linked, so this replica copies no data."""
     which = "ALL" if partition is None else f"ID {literal(partition)}"
     return f"ALTER TABLE {table_in(*target)} ATTACH PARTITION {which} FROM {table_in(*source)}"
 
@@ -97,7 +97,7 @@ def drop_table(database: str, name: str) -> str:
 
 
 def drop_everywhere(database: str) -> str:
-    """For users to run. The controller never drops by name on other replicas."""
+    """This statement is for users to run. The controller never drops by name on other replicas."""
     return f"DROP DATABASE IF EXISTS {identifier(database)} ON CLUSTER 'all_groups.default'"
 
 

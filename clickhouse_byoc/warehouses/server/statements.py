@@ -107,7 +107,7 @@ def is_for_broken_tables(database: str, engine: str) -> bool:
 
 
 def database_uuid(warehouse: Warehouse, database: str) -> str:
-    """The same on every replica of a warehouse, but different if the warehouse is created again."""
+    """The UUID is the same on every replica, but differs if the warehouse is created again."""
     return str(uuid.uuid5(NAMESPACE, f"{warehouse.uid}/{database}"))
 
 
@@ -146,7 +146,7 @@ def drop_database(name: str) -> str:
 
 
 def rename_database(name: str, new_name: str) -> str:
-    """Also for a Replicated database, this only applies to this replica."""
+    """This applies only to this replica, even for a Replicated database."""
     return f"RENAME DATABASE {identifier(name)} TO {identifier(new_name)}"
 
 

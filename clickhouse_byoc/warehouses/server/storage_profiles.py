@@ -63,8 +63,7 @@ VENDORS_ENGINES = frozenset({"SharedMergeTree"})
 
 
 def missing_engine(deployment: Deployment, warehouse: Warehouse) -> str:
-    """Why tables cannot be created; empty if they can. A custom image is assumed to have the
-    engine."""
+    """Returns why tables cannot be created, if so. A custom image is assumed to have the engine."""
     engine = PROFILES[warehouse.profile].table_engine
     image = repository_of(deployment.image_server)
     public = image == PUBLIC_IMAGE or image.endswith(f"/{PUBLIC_IMAGE}")
@@ -150,7 +149,7 @@ def object_disks(
 
 
 def object_prefix(deployment: Deployment, warehouse: Warehouse, rid: str) -> str:
-    """One prefix for all replicas if they share data, or could not be seeded otherwise."""
+    """All replicas use one prefix if they share data, or could not be seeded otherwise."""
     if PROFILES[warehouse.profile].capabilities.shared_bytes:
         return f"{warehouse.prefix}/shared/"
     own = "" if deployment.server_cloud.storage.type.has_relative_keys else f"{rid}/"

@@ -38,8 +38,8 @@ def find_unloadable_table(
 
 
 def is_stored_outside(definition: str) -> bool:
-    """A replica has nothing of such a table but its definition. No view counts: inserts would
-    bypass a missing materialized view in silence."""
+    """A replica has nothing of such a table but its definition. Views do not count: inserts would
+    silently bypass a missing materialized view."""
     statement = Statement.parse(definition.encode())
     if not statement.has_words(0, b"ATTACH", b"TABLE"):
         return False

@@ -21,9 +21,9 @@ WRITING = (
     " CREATE DICTIONARY, DROP DATABASE, DROP TABLE, DROP VIEW, DROP DICTIONARY, TRUNCATE, OPTIMIZE,"
     " SYSTEM VIEWS, SYSTEM SYNC REPLICA, SYSTEM SYNC DATABASE REPLICA"
 )
-"""With the last two, the ingress makes a change visible on all replicas before it answers."""
+"""The ingress needs the last two to make a change visible on all replicas before it answers."""
 READ_WRITE_PRIVILEGES = {*f"{READING}, {WRITING}".split(", "), "CREATE", "DROP"}
-"""As `system.grants` lists them, which names a whole group in place of its members."""
+"""These are the names in `system.grants`, which lists a whole group in place of its members."""
 SYSTEM_TABLES = (
     *("parts", "parts_columns", "detached_parts", "mutations", "merges", "replicas"),
     *("data_skipping_indices", "projections", "clusters", "macros"),
@@ -54,7 +54,7 @@ def set_password(name: str, password: str, *, for_mysql: bool) -> str:
 
 
 def identified_by(password: str, *, for_mysql: bool) -> str:
-    """Only a hash reaches the server. MySQL's protocol needs its own kind."""
+    """Only a hash reaches the server. The MySQL protocol needs its own kind of hash."""
     if for_mysql:
         digest = hashlib.sha1(hashlib.sha1(password.encode()).digest()).hexdigest()  # noqa: S324
         return f"IDENTIFIED WITH double_sha1_hash BY {literal(digest)}"
@@ -64,7 +64,7 @@ def identified_by(password: str, *, for_mysql: bool) -> str:
 
 
 def grant_access(name: str, access: UserAccess, databases: Sequence[str]) -> list[str]:
-    """Without databases, the access is to all, including later ones."""
+    """An empty `databases` grants access to all databases, including later ones."""
     user = identifier(name)
     places = [f"{identifier(each)}.*" for each in databases] or ["*.*"]
     if access is UserAccess.ADMIN:

@@ -13,7 +13,7 @@ from clickhouse_byoc.warehouses.server.statements import WARM_UP_ID, identifier,
 
 HISTORY = timedelta(hours=24)
 MAX_SHAPES, MAX_COLUMNS, MAX_SELECTS = 200, 5000, 100
-"""They keep the statement small. Columns are counted once for each partition."""
+"""These limits keep the statement small. Columns are counted once for each partition."""
 CACHE_SHARE = 0.8
 """The cache reads whole blocks, and merges write to it meanwhile."""
 NAME = r"`(?:[^`\\]|\\.)*`|[^.`]+"
@@ -31,7 +31,7 @@ CACHE_BYTES = "SELECT max(max_size) AS bytes FROM system.filesystem_cache_settin
 END = f"KILL QUERY WHERE query_id = {literal(WARM_UP_ID)} ASYNC"
 
 Table = tuple[str, str]
-"""With its database."""
+"""Names of the database and the table."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -50,9 +50,9 @@ class Partition:
     id: str
     rows: int
     compact_bytes: int
-    """Of the parts that have all columns in one file."""
+    """Size of the parts that have all columns in one file."""
     column_bytes: Mapping[str, int]
-    """Of the other parts."""
+    """Size of each column in the wide parts."""
 
     @property
     def logged_name(self) -> str:
@@ -71,7 +71,7 @@ def columns_by_table(shapes: Iterable[Shape]) -> dict[Table, set[str]]:
 
 
 def partitions_statement(shapes: Sequence[Shape]) -> str:
-    """Its rows are the arguments of Partition."""
+    """The query's rows are the arguments of Partition."""
     used = columns_by_table(shapes)
     tables = ", ".join(f"({literal(database)}, {literal(table)})" for database, table in used)
     columns = ", ".join(map(literal, sorted(set().union(*used.values()))))
@@ -116,15 +116,15 @@ def choose_columns(
 def warm_up_statement(
     shapes: Sequence[Shape], partitions: Sequence[Partition], cache_bytes: int
 ) -> str:
-    """Empty if there is nothing to read."""
+    """Returns an empty string if there is nothing to read."""
     chosen = choose_columns(shapes, partitions, cache_bytes)
     reads = " UNION ALL ".join(list(selects(chosen, partitions))[:MAX_SELECTS])
     return f"SELECT * FROM ({reads}) FORMAT Null" if reads else ""
 
 
 def selects(chosen: Mapping[str, Sequence[str]], partitions: Sequence[Partition]) -> Iterator[str]:
-    """One for all partitions of a table that need the same columns. The server would not read
-    the arguments of ignore()."""
+    """Yields one SELECT for all partitions of a table that need the same columns. It avoids
+    ignore(), whose arguments the server would not read."""
     by_name = {each.logged_name: each for each in partitions}
     groups: dict[tuple[str, str], list[str]] = defaultdict(list)
     for name, columns in chosen.items():

@@ -1,4 +1,4 @@
-"""Whether a replica can store an insert: the statements that show it, and the cause if not."""
+"""Checks whether a replica can store an insert, and finds the cause if it cannot."""
 
 import re
 from dataclasses import dataclass
@@ -69,7 +69,7 @@ def failure_of_write(rid: str, refusal: str | None) -> WriteFailure:
 
 
 def describe_failure(failure: WriteFailure, warehouse: Warehouse, service: Service) -> str:
-    """The cause, and the next command."""
+    """Names the cause and the command to run next."""
     replica, name = f"replica {failure.rid}", warehouse.name
     logs = f"`byoc replica logs {failure.rid}` shows the server's errors"
     store, advice = "its volume", "Check the volume and its node"

@@ -12,9 +12,9 @@ from clickhouse_byoc.contract.names import SERVICE_LABEL, SPEC_HASH_LABEL
 from clickhouse_byoc.warehouses.server.xml_document import Node
 
 MIN_QUORUM = 2
-"""A number, because `auto` is the majority of all replicas, also of those that sleep."""
+"""The quorum is a number, because `auto` is the majority of all replicas, even sleeping ones."""
 QUORUM_TIMEOUT = timedelta(seconds=60)
-"""Shorter than the 120 seconds for which a client waits for an asynchronous insert."""
+"""This is shorter than the 120 seconds for which a client waits for an asynchronous insert."""
 
 
 def quorum_of(service: Service) -> int:
@@ -22,7 +22,7 @@ def quorum_of(service: Service) -> int:
 
 
 def quorum_settings(service: Service) -> dict[str, Node]:
-    """They take precedence over the settings of the service."""
+    """These settings take precedence over those of the service."""
     if not service.zone_safe_inserts:
         return {}
     return {
@@ -33,7 +33,7 @@ def quorum_settings(service: Service) -> dict[str, Node]:
 
 
 def one_in_each_zone(service: Service, labels: Mapping[str, str]) -> dict[str, Any]:
-    """Fields of the pod. Replicas of another definition do not count, or no resize could begin."""
+    """Returns pod fields. Replicas of another definition do not count, or no resize could begin."""
     if not service.zone_safe_inserts:
         return {}
     alike = {name: labels[name] for name in (SERVICE_LABEL, SPEC_HASH_LABEL)}

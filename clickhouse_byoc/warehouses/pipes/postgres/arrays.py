@@ -11,10 +11,10 @@ from clickhouse_byoc.warehouses.pipes.postgres.tables import carried_columns
 from clickhouse_byoc.warehouses.pipes.reading import Problem
 
 CHECKED_NOTE = "arraysChecked"
-"""The load, and the time at which the source was last asked and had none."""
+"""This note has the load, and the last time that the source was found to have no such array."""
 CHECK_INTERVAL_US = 600_000_000
 MAX_SCANNED_BYTES = 256 << 20
-"""In a larger table, only `byoc pipe verify` finds them."""
+"""In a larger table, only `byoc pipe verify` finds nested arrays."""
 
 
 def array_columns(mapping: TableMapping, table: SourceTable) -> list[str]:
@@ -22,7 +22,7 @@ def array_columns(mapping: TableMapping, table: SourceTable) -> list[str]:
 
 
 def nested_array_query(mapping: TableMapping, table: SourceTable) -> str:
-    """For PostgreSQL. The answer is the name of such a column, or empty."""
+    """Builds a PostgreSQL query that names a column with a nested array, or returns ''."""
     name, columns = pg_name(table.schema, table.name), array_columns(mapping, table)
     cases = " ".join(f"WHEN array_ndims({pg_name(c)}) > 1 THEN {pg_literal(c)}" for c in columns)
     oids = ", ".join(each.table for each in table.files)

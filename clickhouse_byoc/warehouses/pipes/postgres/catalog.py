@@ -20,7 +20,7 @@ AND l.attrelid IN (SELECT c.oid UNION SELECT relid FROM pg_partition_tree(c.oid)
 INTERVAL = """format('P%sY%sM%sDT%sH%sM%sS', extract(year FROM {0}), extract(month FROM {0}),
 extract(day FROM {0}), extract(hour FROM {0}), extract(minute FROM {0}),
 trim_scale(extract(second FROM {0})))"""
-"""As Debezium writes it."""
+"""Formats an interval the way Debezium does."""
 COLUMNS = f"""
 SELECT json_agg(json_build_object(
     'name', a.attname,
@@ -118,7 +118,7 @@ DATABASE = f"""json_build_object(
 class SourceColumn:
     name: str
     type: str
-    """As in pg_type; for an array, that of its elements."""
+    """The type's name in pg_type; for an array, the type of its elements."""
     declared_type: str
     modifier: int = -1
     dimensions: int = 0
@@ -138,13 +138,13 @@ class TableFile:
     """The storage of a table, or of one of its partitions."""
 
     table: str
-    """Its oid."""
+    """OID of the table or partition."""
     number: int
-    """TRUNCATE, VACUUM FULL and an ALTER that rewrites the rows give it another one."""
+    """The file number changes on TRUNCATE, VACUUM FULL and an ALTER that rewrites the rows."""
     unanalyzed: bool = False
-    """As after TRUNCATE, but not after VACUUM FULL."""
+    """The table has no statistics, as after TRUNCATE but not after VACUUM FULL."""
     came_filled: bool = False
-    """It became a partition after its creation, and has had rows."""
+    """The table became a partition after its creation, and has had rows."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -153,7 +153,7 @@ class SourceTable:
     name: str
     columns: tuple[SourceColumn, ...]
     primary_key: tuple[str, ...]
-    """Empty if it is deferrable, because two rows can then have one key for a moment."""
+    """A deferrable key is left empty, because two rows can then briefly have the same key."""
     oid: str = ""
     files: tuple[TableFile, ...] = ()
     logged: bool = True
@@ -162,7 +162,7 @@ class SourceTable:
     owned: bool = True
     row_security: bool = False
     published: bool = False
-    """With all rows and columns."""
+    """The publication includes all rows and columns of the table."""
     without_old_rows: tuple[str, ...] = ()
     """The table and its partitions, as far as they lack REPLICA IDENTITY FULL."""
 
@@ -183,11 +183,11 @@ class SourceDatabase:
     max_slots: int
     slot_limit_bytes: int | None
     user: str
-    """Quoted for statements."""
+    """The user name, quoted for use in statements."""
     may_replicate: bool
     may_publish: bool
     publishes_all_changes: bool | None
-    """None if the publication does not exist."""
+    """The value is None if the publication does not exist."""
     publishes_generated: bool
     slots: tuple[Slot, ...]
     tables: tuple[SourceTable, ...]
@@ -201,7 +201,7 @@ class SourceDatabase:
 
 
 def postgres_connection(source: PostgresSource, credentials: Mapping[str, str]) -> dict[str, str]:
-    """For a named collection."""
+    """Returns the values of the named collection."""
     authorities = {"sslrootcert_pem": source.ca_certificate} if source.verifies else {}
     return {
         "host": source.host,
@@ -224,7 +224,7 @@ def catalog_query(collection: str, source: PostgresSource, publication: str) -> 
 
 
 def answer_query(collection: str, asked: str) -> str:
-    """`asked` is for PostgreSQL, and has one column `answer`."""
+    """`asked` is a PostgreSQL query with the single column `answer`."""
     return (
         f"SELECT answer FROM {remote_rows(collection, asked)}"  # noqa: S608 - quoted
         f" SETTINGS postgresql_connection_attempt_timeout = {CONNECT_TIMEOUT_S},"

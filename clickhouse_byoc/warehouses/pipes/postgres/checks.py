@@ -10,7 +10,7 @@ from clickhouse_byoc.warehouses.pipes.postgres.load import publication_of, sourc
 from clickhouse_byoc.warehouses.pipes.reading import Problem
 
 MIN_VERSION = 14
-"""Earlier ones do not send the messages that serve as heartbeats."""
+"""Earlier versions do not send the messages that serve as heartbeats."""
 STRICT_ABOUT_GENERATED = 18
 """From this version on, a replica identity may only contain published columns."""
 MIN_SLOT_LIMIT_BYTES = 1 << 30
@@ -18,7 +18,7 @@ RESERVED_PREFIXES = ("_peerdb_", "_byoc_")
 
 
 def refusals(pipe: Pipe, database: SourceDatabase) -> Iterator[Problem]:
-    """Before a load."""
+    """Yields the problems that prevent a load from starting."""
     yield from server_problems(pipe, database)
     yield from publication_problems(pipe, database)
     for mapping in source_of(pipe).tables:
@@ -28,7 +28,7 @@ def refusals(pipe: Pipe, database: SourceDatabase) -> Iterator[Problem]:
 
 
 def lasting_problems(pipe: Pipe, database: SourceDatabase) -> Iterator[Problem]:
-    """While changes arrive. A new column of any type does not stop them."""
+    """Yields the problems that stop replication of changes. A new column of any type is not one."""
     yield from unpublished(pipe, database)
     for mapping in source_of(pipe).tables:
         yield from table_problems(mapping, database)

@@ -9,7 +9,7 @@ MAX_PRECISION, DEFAULT_SCALE = 76, 38
 
 @dataclass(frozen=True)
 class Conversion:
-    """In its expressions, {0} is the value as a Nullable(String)."""
+    """In the expressions, {0} is the value as a Nullable(String)."""
 
     type: str
     read: str = "{0}"
@@ -39,7 +39,7 @@ a snapshot."""
 
 
 def clamped(first: str, last: str, value: str) -> str:
-    """Never NULL, whose empty text a parser would refuse."""
+    """The result is never NULL, whose empty text a parser would refuse."""
     return f"multiIf({IN_RANGE}, assumeNotNull({value}), {IS_LATE}, '{last}', '{first}')"
 
 
@@ -77,7 +77,7 @@ IN_ARRAYS = (
 
 
 def conversion_of(column: SourceColumn) -> Conversion | None:
-    """None for a type that pipes do not carry."""
+    """Returns None for a type that pipes do not support."""
     scalar = decimal(column.modifier) if column.type == "numeric" else SCALARS.get(column.type)
     if not column.dimensions or scalar is None:
         return scalar

@@ -12,13 +12,13 @@ from clickhouse_byoc.warehouses.pipes.postgres.tables import IS_DELETED, Objects
 from clickhouse_byoc.warehouses.server.statements import identifier, literal
 
 GROUPS = 65_536
-"""So many that a busy table has groups that do not change during a comparison."""
+"""With this many groups, a busy table has some that do not change during a comparison."""
 UNCOMPARED_TYPES = ("tstzrange",)
-"""Their text depends on the time zone of the session."""
+"""The text of these types depends on the time zone of the session."""
 
 
 def source_text(column: SourceColumn) -> str:
-    """For PostgreSQL: the value as the conversions of the pipe take it."""
+    """Returns a PostgreSQL expression for the value in the form that the conversions expect."""
     name = pg_name(column.name)
     if column.dimensions:
         return f"CASE WHEN array_ndims({name}) > 1 THEN '[]' ELSE to_json({name}::text[])::text END"
@@ -29,7 +29,7 @@ def source_text(column: SourceColumn) -> str:
 
 
 def groups_query(names: Objects, collection: str, mapping: TableMapping, table: SourceTable) -> str:
-    """One row: the counts of both sides, and the groups that differ."""
+    """The query returns one row: the counts of both sides, and the groups that differ."""
     carried = [c for c in carried_columns(mapping, table) if c[0].type not in UNCOMPARED_TYPES]
     texts = ", ".join(f"{source_text(column)} AS c{n}" for n, (column, _) in enumerate(carried))
     source = remote_rows(collection, f"SELECT {texts} FROM {pg_name(table.schema, table.name)}")  # noqa: S608

@@ -21,7 +21,7 @@ MAX_BATCH_ROWS, MAX_QUEUE_BYTES = 16_384, 24 << 20
 BATCH_NOTE = "batchRows"
 RETRY_S, MAX_RETRIES = 5, 120
 REMOVED = "byoc_slot_removed"
-"""In the error with which the stage REMOVE ends when it has succeeded."""
+"""This text appears in the error with which a successful REMOVE stage ends."""
 
 Properties = dict[str, str | int]
 
@@ -135,7 +135,8 @@ def batch_rows(pipe: Pipe) -> int:
 
 
 def smaller_batches(pipe: Pipe) -> dict[str, str]:
-    """The note after the pod ran out of memory. Debezium limits a batch by rows, not by bytes."""
+    """Returns the note to set after the pod ran out of memory. Debezium limits a batch by rows, not
+    bytes."""
     return {BATCH_NOTE: str(max(batch_rows(pipe) // 8, 1))}
 
 
@@ -202,7 +203,7 @@ def patterns(names: Iterable[tuple[str, ...]]) -> str:
 
 
 def escape(value: str) -> str:
-    """For a Java properties file, in which Quarkus also expands ${...}."""
+    """Escapes a value for a Java properties file, in which Quarkus also expands ${...}."""
 
     def code_units(found: re.Match[str]) -> str:
         return "\\u" + found[0].encode("utf-16-be").hex(" ", 2).replace(" ", "\\u")

@@ -12,7 +12,7 @@ from clickhouse_byoc.warehouses.pipes.reading import Problem, Reading
 
 UNREADABLE = "SourceUnreadable"
 START_TIMEOUT = timedelta(minutes=10)
-"""It may need a new node, and the image is large."""
+"""The pod may need a new node, and the image is large."""
 AWAITS_NULLABLE = "is not Nullable, and a change has no value"
 
 

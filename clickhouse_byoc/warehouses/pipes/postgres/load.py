@@ -15,7 +15,7 @@ SLOT_REMOVED = "slotRemoved"
 """Notes in the status."""
 LSN_BITS = 64
 """A version is the commit time in microseconds, followed by the position of the change. Positions
-alone do not do: an INSERT that waits for the DELETE of its key is logged before it."""
+alone are not enough: an INSERT that waits for the DELETE of its key is logged before it."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -23,7 +23,7 @@ class Load:
     request: str
     """Digest of the fields whose change starts another load."""
     began_us: int
-    """By the source's clock: after the last change of an earlier load, and before the slot."""
+    """Time on the source's clock, after the last change of an earlier load and before the slot."""
     streaming: bool = False
     """The snapshot has arrived."""
     replaces_rows: bool = False
@@ -59,7 +59,7 @@ def recorded_load(pipe: Pipe) -> Load | None:
 
 
 def current_load(pipe: Pipe) -> Load | None:
-    """None if the spec asks for another one."""
+    """Returns None if the spec asks for another load."""
     load = recorded_load(pipe)
     return load if load and load.request == request_of(source_of(pipe)) else None
 
@@ -80,7 +80,8 @@ def request_of(source: PostgresSource) -> str:
 
 
 def source_name(pipe: Pipe) -> str:
-    """Of the pipe's own publication, and the start of its slot's. Those have 63 characters."""
+    """Names the pipe's own publication and prefixes its slot. Such names are limited to 63
+    characters."""
     return f"byoc_{pipe.name[:30]}_{pipe.uid[:8]}".replace("-", "_")
 
 

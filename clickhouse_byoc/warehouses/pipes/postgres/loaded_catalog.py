@@ -14,28 +14,30 @@ from clickhouse_byoc.warehouses.pipes.postgres.catalog import SourceColumn, Sour
 
 NOTE = "catalog"
 WIDENINGS = (("int2", "int4", "int8"), ("varchar", "text"), ("cidr", "inet"))
-"""A column keeps its values when it gets a later type of such a list."""
+"""A column keeps its values when its type changes to a later one in the same list."""
 
 
 class LoadedColumn(NamedTuple):
     number: int
     type: str
     changed_by: str
-    """Empty while it has an earlier value, which VACUUM FULL removes from its definition."""
+    """The ID is empty while the column has an earlier value, which VACUUM FULL removes from its
+    definition."""
 
 
 @dataclass(frozen=True)
 class LoadedTable:
     oid: str
     columns: Mapping[str, LoadedColumn]
-    """By name, also those that have been dropped since the snapshot."""
+    """Columns by name, including those that have been dropped since the snapshot."""
     files: Mapping[str, int]
     gap: str = ""
-    """What has happened to a partition. The other rows are right, so the pipe goes on."""
+    """An unlogged change of a partition. The other rows are right, so the pipe continues."""
 
 
 def recorded_catalog(pipe: Pipe) -> dict[str, LoadedTable]:
-    """By target. Empty for a pipe of an earlier release, which starts from the present one."""
+    """Returns the tables by target. A pipe of an earlier release has none, and starts from the
+    present catalog."""
     note = pipe.status.notes.get(NOTE)
     plain = json.loads(zlib.decompress(base64.b64decode(note))) if note else {}
     return {
@@ -45,7 +47,7 @@ def recorded_catalog(pipe: Pipe) -> dict[str, LoadedTable]:
 
 
 def catalog_notes(tables: Mapping[str, LoadedTable]) -> dict[str, str]:
-    """Compressed, because an object in Kubernetes holds only 1.5 MB."""
+    """The note is compressed, because a Kubernetes object holds only 1.5 MB."""
     plain = json.dumps({target: astuple(table) for target, table in tables.items()}, sort_keys=True)
     return {NOTE: base64.b64encode(zlib.compress(plain.encode())).decode()}
 
@@ -56,7 +58,7 @@ def loaded_column(column: SourceColumn) -> LoadedColumn:
 
 
 def remember(before: LoadedTable | None, table: SourceTable) -> LoadedTable:
-    """For a table without unlogged changes."""
+    """Updates the record of a table that has no unlogged changes."""
     columns = {each.name: loaded_column(each) for each in table.columns}
     now = LoadedTable(table.oid, columns, {each.table: each.number for each in table.files})
     if before is None:
@@ -68,7 +70,7 @@ def remember(before: LoadedTable | None, table: SourceTable) -> LoadedTable:
 def unlogged_changes(
     before: LoadedTable, table: SourceTable, excluded: Collection[str], stored: Collection[str]
 ) -> Iterator[str]:
-    """Each is the end of a sentence about the table. `stored` are the columns of its target."""
+    """Each result ends a sentence about the table. `stored` are the columns of its target."""
     if table.oid != before.oid:
         yield "was replaced by another of the same name"
         return

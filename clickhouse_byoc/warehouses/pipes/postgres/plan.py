@@ -36,7 +36,7 @@ RESYNC = "Load the tables again with `byoc pipe resync {}`."
 @dataclass(frozen=True, kw_only=True)
 class Plan:
     load: Load | None = None
-    """None while the pod of an earlier load has to end, or the pipe is refused."""
+    """The load is None while the pod of an earlier load has to end, or if the pipe is refused."""
     statements: tuple[str, ...] = ()
     failure: Problem | None = None
     figures: Figures = field(default_factory=Figures)
@@ -76,7 +76,7 @@ def make_plan(pipe: Pipe, database: SourceDatabase, survey: Survey, *, halted: b
 
 
 def refusals(pipe: Pipe, database: SourceDatabase, survey: Survey) -> Iterator[Problem]:
-    """Before a load."""
+    """Yields the problems that prevent a load from starting."""
     yield from checks.refusals(pipe, database)
     names, mappings = Objects(pipe), source_of(pipe).tables
     for target, columns in survey.targets.items():

@@ -20,7 +20,7 @@ from clickhouse_byoc.warehouses.manifests.security_context import (
 from clickhouse_byoc.warehouses.pipes.postgres.debezium import CONFIG_FOLDER, PROPERTIES, Stage
 
 APP = "debezium"
-"""Also its service account, which has no permissions and no identity in the cloud."""
+"""The name is also that of the service account, which has no permissions or cloud identity."""
 STAGE, DIGEST = f"{GROUP}/stage", f"{GROUP}/digest"
 MEMORY_MIB, HEAP_MIB = 768, 448
 JAVA_OPTIONS = (
@@ -39,14 +39,14 @@ class DebeziumPod:
     evicted: bool = False
     running: bool = False
     waiting: str = ""
-    """Why its container has not started."""
+    """Why the container has not started."""
     error: str = ""
-    """With which its container last ended."""
+    """The error with which the container last ended."""
     out_of_memory: bool = False
 
 
 def pod_name(pipe: Pipe) -> str:
-    """Also of the Secret. With one name, a pipe cannot have two pods."""
+    """Names both the pod and its Secret. The fixed name keeps a pipe from having two pods."""
     return f"{APP}-{pipe.name}-{pipe.uid[:8]}"
 
 
@@ -72,7 +72,7 @@ def config_secret(pipe: Pipe, warehouse: str, files: Mapping[str, str]) -> Manif
 def debezium_pod(
     deployment: Deployment, pipe: Pipe, warehouse: str, stage: Stage, digest: str
 ) -> Manifest:
-    """Node autoscalers may move it, unless that would repeat a snapshot."""
+    """Node autoscalers may move the pod, unless that would repeat a snapshot."""
     movable = "false" if stage is Stage.SNAPSHOT else "true"
     annotations = {
         STAGE: stage.value,
@@ -143,7 +143,7 @@ def is_out_of_memory(ended: ReadOnlyDocument) -> bool:
 
 
 def last_error(ended: ReadOnlyDocument) -> str:
-    """The innermost cause. The pipe's password in ClickHouse is not among its credentials."""
+    """Returns the innermost cause. The pipe's ClickHouse password is not among its credentials."""
     text = ended.get("message") or f"{ended.get('reason')}, exit code {ended.get('exitCode')}"
     cause = re.sub(r"(?m)^\s+(at |\.\.\. ).*$", "", text).rpartition("Caused by: ")[2]
     return re.sub(r"password=\w+", "password=", " ".join(cause.split()))[:MAX_ERROR_CHARS]

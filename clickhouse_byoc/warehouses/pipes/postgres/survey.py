@@ -30,7 +30,7 @@ class Survey:
     """The pipe's views and tables other than targets, with their comments."""
     targets: Mapping[str, Target] = field(default_factory=dict)
     marks: Mapping[tuple[str, str, str], Mark] = field(default_factory=dict)
-    """By kind, schema and table."""
+    """Marks by kind, schema and table."""
 
     @property
     def heartbeat(self) -> Mark:
@@ -103,7 +103,7 @@ SELECT
 
 
 def unresolved_errors(inserts: Iterable[tuple[int, str]]) -> list[str]:
-    """Those since the last insert that succeeded on any replica."""
+    """Returns the errors since the last insert that succeeded on any replica."""
     errors: list[str] = []
     for _, error in sorted(inserts):
         errors = [*errors, error] if error else []

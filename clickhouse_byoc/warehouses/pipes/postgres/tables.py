@@ -30,10 +30,10 @@ HEARTBEAT, TRUNCATION, DELETION = "m", "t", "deletion"
 ARRAYS_VIEW, NULL_ARRAY, SPOILED_ARRAY = "arrays_view", "null array", "spoiled array"
 NULLS = r'":\[null(,null)*\]'
 JAVA_ADDRESS = r'[\[,]"\[+L[\w.]+;@[0-9a-f]+"'
-"""See arrays.py."""
+"""Matches the address of a Java object, which Debezium sends for a nested array: see arrays.py."""
 ROW_TYPE = "Map(String, Nullable(String))"
 OWN_VIEW = "DEFINER = CURRENT_USER SQL SECURITY DEFINER"
-"""So that the pipe's user needs no grant but the one for the inbox."""
+"""With this clause, the pipe's user only needs a grant for the inbox."""
 CHANGE_VERSION = (
     f"bitShiftLeft(toUInt128(JSONExtractUInt(event, 'source', 'ts_us')), {LSN_BITS})"
     " + JSONExtractUInt(event, 'source', 'lsn')"
@@ -42,7 +42,7 @@ CHANGE_VERSION = (
 
 @dataclass(frozen=True)
 class Objects:
-    """Their names."""
+    """Names of the pipe's objects in ClickHouse."""
 
     pipe: Pipe
 
@@ -60,7 +60,7 @@ class Objects:
         return f"Written by pipe {self.pipe.uid}"
 
     def view(self, mapping: TableMapping) -> str:
-        """A digest keeps it within the length of a file name."""
+        """A digest keeps the name within the length of a file name."""
         return f"{self.prefix}to_{digest(mapping.target)}"
 
     def own(self, part: str) -> str:
@@ -131,7 +131,7 @@ def new_target(mapping: TableMapping, table: SourceTable) -> Target:
 
 
 def create_target(names: Objects, mapping: TableMapping, table: SourceTable) -> str:
-    """Synchronized to disk, because the slot forgets a change as soon as its insert has ended."""
+    """Inserts are synced to disk, because the slot forgets a change once its insert has ended."""
     columns = (f"{identifier(name)} {c.type}" for name, c in new_target(mapping, table).items())
     key = ", ".join(map(identifier, dict.fromkeys((*mapping.sorting_key, *table.primary_key))))
     partition = f" PARTITION BY {mapping.partition_by}" if mapping.partition_by else ""
@@ -145,7 +145,7 @@ def create_target(names: Objects, mapping: TableMapping, table: SourceTable) -> 
 
 
 def add_column(target: str, column: SourceColumn, conversion: Conversion) -> str:
-    """Rows that arrived before it have their value in the extra column."""
+    """Rows that arrived before the column have their value in the extra column."""
     value = conversion.read.format(text_of(column, EXTRA))
     return (
         f"ALTER TABLE {target} ADD COLUMN IF NOT EXISTS {identifier(column.name)}"
@@ -191,7 +191,7 @@ def view_query(
 
 
 def null_guard(mapping: TableMapping, column: str, key_value: str, text: str) -> str:
-    """The insert fails, and is repeated until the column allows NULL. A key has no way out."""
+    """The insert fails, and is repeated until the column allows NULL. A key column never can."""
     is_null = f"mapContains(_byoc_row, {literal(column)}) AND {text} IS NULL"
     lacks = f"{key_value} IS NULL" if key_value else f"NOT {IS_DELETED} AND {is_null}"
     message = f"column {column} of {mapping.target} is not Nullable, and a change has no value"
@@ -224,20 +224,20 @@ def create_view(names: Objects, mapping: TableMapping, query: str) -> str:
 
 
 def change_view(names: Objects, mapping: TableMapping, query: str) -> list[str]:
-    """In place: the inbox would drop the changes that arrive while it has no view."""
+    """Alters the view in place: the inbox would drop changes that arrive while it has no view."""
     alter = f"ALTER TABLE {names.full(names.view(mapping))} MODIFY"
     return [f"{alter} QUERY {query}", f"{alter} COMMENT '{digest(query)}'"]
 
 
 def drop_own_table(names: Objects, name: str) -> str:
-    """For names with the pipe's prefix."""
+    """`name` must already have the pipe's prefix."""
     return f"DROP TABLE IF EXISTS {names.full(name)} SYNC"
 
 
 def delete_older_rows(
     names: Objects, mapping: TableMapping, version: int, arrived_us: int
 ) -> list[str]:
-    """The second statement records it, with the arrival of the truncation that it answers."""
+    """The second statement records the deletion, with the arrival time of its truncation."""
     mark = f"{literal(mapping.schema)}, {literal(mapping.table)}, '{version}', {arrived_us}"
     return [
         f"ALTER TABLE {names.full(mapping.target)} DELETE WHERE {VERSION} < toUInt128('{version}')",
