@@ -132,7 +132,7 @@ def roles() -> dict[RoleName, tuple[Permission, ...]]:
 
 
 def roles_for(scopes: frozenset[Scope], *, service: bool) -> tuple[RoleName, ...]:
-    """For a service, only those in the namespace of warehouses."""
+    """A session for one service gets only the roles in the namespace of warehouses."""
     return tuple(
         role
         for role in sorted(roles())

@@ -19,7 +19,7 @@ class BackupPhase(StrEnum):
     RUNNING = "Running"
     DONE = "Done"
     INCOMPLETE = "Incomplete"
-    """Can be restored, but lacks something that a query would have returned."""
+    """The backup can be restored, but lacks something that a query would have returned."""
     FAILED = "Failed"
 
 
@@ -180,7 +180,7 @@ class Backup:
     missing_databases: tuple[str, ...] = ()
     """Databases, rows and changes that queries saw, but that are not in this backup."""
     not_included: tuple[str, ...] = ()
-    """What no backup contains, such as detached parts and named collections."""
+    """Data that no backup contains, such as detached parts and named collections."""
     files_written: int = 0
     size_bytes: int = 0
     """Bytes that this backup added to the bucket."""
@@ -196,12 +196,12 @@ class Backup:
 
     @property
     def done(self) -> bool:
-        """Whether it can be restored."""
+        """The backup can be restored."""
         return self.phase in (BackupPhase.DONE, BackupPhase.INCOMPLETE)
 
     @property
     def good(self) -> bool:
-        """Whether it contains everything that the warehouse had."""
+        """The backup contains everything that the warehouse had."""
         return self.phase is BackupPhase.DONE
 
     @property
@@ -214,17 +214,17 @@ class Backup:
 
     @property
     def has_request(self) -> bool:
-        """Whether someone has said what happens to its files when the object is deleted."""
+        """Someone has specified what happens to the files when the object is deleted."""
         return self.keep_files or self.erase_files
 
     @property
     def given_up(self) -> bool:
-        """Deleted for good. A finished backup whose object merely disappears is found again."""
+        """The backup is deleted for good. If only its object disappears, it is found again."""
         return self.deleting and (self.has_request or not self.done)
 
     @property
     def folder(self) -> str:
-        """Contains all its files, including those of failed attempts."""
+        """The folder contains all files of the backup, including those of failed attempts."""
         return self.path.partition("/")[0] or f"{self.name}-{self.uid[:8]}"
 
     @property
@@ -238,7 +238,7 @@ class Backup:
         return (*self.databases, *self.local_databases)
 
     def with_missing(self, missing: Iterable[str]) -> "Backup":
-        """With more that it does not contain. If it has ended, it is then incomplete."""
+        """Adds entries to what the backup lacks. A finished backup then becomes incomplete."""
         everything = tuple(dict.fromkeys((*self.missing_databases, *missing)))[:MAX_MISSING_ENTRIES]
         found = replace(self, missing_databases=everything)
         if not everything or not self.done:

@@ -58,7 +58,7 @@ def own_bucket_from(section: ReadOnlyDocument) -> OwnBucket:
 
 
 def requested_backup(document: ReadOnlyDocument) -> Backup:
-    """Without the controller's records, in which a newer release may use unknown words."""
+    """Ignores the status, in which a newer release may use unknown values."""
     return backup_from({**document, "status": None})
 
 

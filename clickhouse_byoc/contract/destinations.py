@@ -21,7 +21,7 @@ METADATA_SERVICE = IPv4Address("169.254.169.254")
 MAX_PORT = 65535
 SCHEME_PORTS = {"http": 80, "https": 443}
 BROKER = re.compile(r"(?<![\w.-])([A-Za-z0-9][\w.-]*):(\d{1,5})/(?:\d+|bootstrap)\b")
-"""How librdkafka names a broker in its messages: HOST:PORT/ID."""
+"""Matches a broker in librdkafka's messages: HOST:PORT/ID."""
 
 Resolver = Callable[[str], Sequence[IPv4Address] | None]
 """The addresses of a host name as the cluster sees them. Empty if the name does not exist, and None
@@ -39,7 +39,7 @@ class PortRange:
 
     @classmethod
     def parse(cls, text: int | str) -> "PortRange":
-        """From 5432 or 9092-9094. Raises ValueError."""
+        """Parses a text such as 5432 or 9092-9094, or raises ValueError."""
         found = re.fullmatch(r"([0-9]{1,5})(?: *- *([0-9]{1,5}))?", str(text).strip())
         first, last = (int(found[1]), int(found[2] or found[1])) if found else (0, 0)
         if not 1 <= first <= last <= MAX_PORT:
@@ -55,7 +55,7 @@ class PortRange:
 
 @dataclass(frozen=True, kw_only=True)
 class Destination:
-    """Each of the TCP ports in each of the networks."""
+    """Allows each of the TCP ports in each of the networks."""
 
     name: str
     networks: tuple[IPv4Network, ...]
@@ -74,14 +74,14 @@ class Destination:
 
 @dataclass(frozen=True)
 class Address:
-    """Of a source: a broker, a database or a bucket."""
+    """The address of a source: a broker, a database or a bucket."""
 
     host: str
     port: int
 
     @classmethod
     def parse(cls, text: str, default_port: int | None = None) -> "Address":
-        """From HOST, HOST:PORT or a URL. The error omits the text, which may hold a password."""
+        """Parses HOST, HOST:PORT or a URL. The error omits the text, which may hold a password."""
         text = text.strip()
         try:
             url = urlsplit(text if "//" in text else f"//{text}")

@@ -10,7 +10,7 @@ from clickhouse_byoc.contract.documents import ReadOnlyDocument
 
 HOSTING_FACT = "hosting"
 BUCKET_SECRET = "bucket-access"  # noqa: S105 - the name of a Secret
-"""Has the endpoint of the buckets, and their keys and certificate authority if there are any."""
+"""The Secret holds the buckets' endpoint, and their keys and certificate authority if any."""
 BUCKET_FOLDER = "/etc/bucket-access"
 AUTHORITY_FILE = "ca.crt"
 VERIFIED, POLICIES_ENFORCED = "verified", "networkPoliciesEnforced"
@@ -37,7 +37,7 @@ class Hosting:
     workload_nodes: Placement = field(default_factory=Placement)
     is_trial: bool = False
     has_bucket_keys: bool = False
-    """Otherwise pods get an identity from the annotations of their service accounts."""
+    """If there are no keys, pods get an identity from the annotations of their service accounts."""
     has_bucket_authority: bool = False
 
     def requests(self, usual: Mapping[str, str]) -> dict[str, str]:
@@ -62,12 +62,12 @@ def has_bucket_keys(secret: ReadOnlyDocument) -> bool:
 
 
 def canonical_memory(mib: int) -> str:
-    """As the API server stores it, so that a stored object equals the wanted one."""
+    """Formats memory as the API server stores it, so that a stored object equals the wanted one."""
     return f"{mib}Mi" if mib % 1024 else f"{mib // 1024}Gi"
 
 
 def hosting_from(facts: Mapping[str, str]) -> Hosting | None:
-    """None for a deployment that has created its cluster."""
+    """Returns None for a deployment that has created its cluster."""
     if HOSTING_FACT not in facts:
         return None
     fact = json.loads(facts[HOSTING_FACT])

@@ -21,7 +21,7 @@ class Table(StrEnum):
     """Services with the MySQL interface. `mysql4NAME` -> name of the client Service; `on/` and
     that name -> 1."""
     STATE = "state.map"
-    """What the other tables and the certificate were filled with. Empty after a restart."""
+    """Records what the other tables and the certificate were filled with; empty after a restart."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -94,7 +94,7 @@ HOSTS_ANNOTATIONS = (
     "external-dns.alpha.kubernetes.io/hostname",
     "external-dns.kubernetes.io/hostname",
 )
-"""external-dns reads the second since 0.22. It deletes the records of hosts that it cannot see."""
+"""external-dns reads the second name since 0.22. It deletes the records of hosts it cannot see."""
 AUTHORITY, AUTHORITY_KEY = "ingress-ca", "ca.crt"
 """The ConfigMap in which the owner of a private authority publishes its certificate for clients."""
 CERTIFICATE_FOLDER = "/etc/ingress-tls"
@@ -110,7 +110,7 @@ ADDRESS_HEADER = "x-byoc-address"
 HELPER_QUERY = "byoc-ingress-"
 """Prefix of the ids of the translator's own queries."""
 MAX_HEADER_BYTES = 256 * 1024
-"""For the URL and all headers of a request together."""
+"""The limit applies to the URL and all headers of a request together."""
 DEREGISTRATION_DELAY = timedelta(seconds=20)
 """Load balancers need this long to stop sending connections to a pod that is going to stop."""
 SERVICE = "{service}"

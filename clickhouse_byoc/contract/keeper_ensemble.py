@@ -22,7 +22,7 @@ class Standing(StrEnum):
     LEAVING = "Leaving"
     """The other members have been configured to remove it."""
     DISMISSED = "Dismissed"
-    """No longer a member: first its pod is deleted, then its volume."""
+    """The member has been removed. Its pod is deleted first, then its volume."""
 
 
 LISTED_STANDINGS = frozenset({Standing.FOUNDING, Standing.JOINING, Standing.MEMBER})

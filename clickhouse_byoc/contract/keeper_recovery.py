@@ -42,7 +42,7 @@ class Recovery:
 
 
 def trouble_message(warehouse: str, recovery: Recovery | None, *, lost: bool) -> str:
-    """For the conditions of a warehouse and its services; empty if all is well."""
+    """Returns the message for conditions of a warehouse and its services; empty if all is well."""
     if lost and (recovery is None or recovery.phase is not RecoveryPhase.STOPPING):
         return (
             "Keeper has lost its data, so tables are read-only: run `byoc warehouse"
@@ -54,7 +54,7 @@ def trouble_message(warehouse: str, recovery: Recovery | None, *, lost: bool) ->
 
 
 def limit_notes(notes: Sequence[str]) -> tuple[str, ...]:
-    """Without repetitions, and short enough for the status."""
+    """Removes duplicates, and shortens the notes to fit into the status."""
     unique = list(dict.fromkeys(note[:MAX_NOTE_LENGTH] for note in notes))
     if len(unique) > MAX_NOTES:
         unique[MAX_NOTES:] = [f"{len(unique) - MAX_NOTES} more are in the log of the controller"]

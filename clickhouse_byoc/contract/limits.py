@@ -1,7 +1,7 @@
 """Defaults and limits of services, warehouses and backups.
 
 The schemas, the stack file, the CLI, the API and the console all take them from here. Defaults that
-are one of a set of words stand with their field in `model.py`.
+are one of a set of words are defined with their field in `model.py`.
 """
 
 UNIT_GIB = 4
@@ -15,9 +15,9 @@ API_REPLICAS = 3
 CONSOLE_REPLICAS = 2
 CLI_REPLICAS = {"primary": MIN_PRIMARY_REPLICAS, "secondary": 1}
 DEFAULT_IDLING = False
-"""For the schema, the stack file and the CLI."""
+"""This default applies to the schema, the stack file and the CLI."""
 API_IDLING = True
-"""For the API and the console, as in ClickHouse Cloud."""
+"""This default applies to the API and the console, as in ClickHouse Cloud."""
 
 MIN_IDLE_MINUTES, DEFAULT_IDLE_MINUTES, MAX_IDLE_MINUTES = 5, 15, 10080
 MAX_DISPLAY_NAME_LENGTH = 50
@@ -32,9 +32,9 @@ DEFAULT_KEEPER_VOLUME_GIB = 10
 DEFAULT_VOLUME_GIB = 100
 
 DEFAULT_SYSTEM_TABLES = "everyone"
-"""For an object without the field, as earlier releases stored it. A change replaces replicas."""
+"""Applies to objects that earlier releases stored without the field. A change replaces replicas."""
 NEW_SYSTEM_TABLES = "granted"
-"""What the stack file, the CLI and the API write into a new warehouse."""
+"""The stack file, the CLI and the API write this value into a new warehouse."""
 
 PERIOD_HOURS = (6, 8, 12, 16, 20, 24, 36, 48)
 PERIOD_HOURS_WITH_START = (24, 48)
@@ -47,4 +47,4 @@ MAX_OLD_PASSWORD_MINUTES = 7 * 24 * 60
 """How long a password can stay valid after it was changed."""
 
 ZONE_SAFE_REPLICAS = range(2, 4)
-"""Each needs a zone of its own."""
+"""Each replica needs a zone of its own."""

@@ -9,9 +9,9 @@ from clickhouse_byoc.contract.moments import optional_moment, optional_text
 from clickhouse_byoc.contract.names import GROUP
 
 ACKNOWLEDGE_LOSS = f"{GROUP}/acknowledge-loss"
-"""On a warehouse: the ID of the loss that a user has seen. It does not apply to a larger one."""
+"""Warehouse annotation: the ID of the loss that a user has seen. It does not cover a larger one."""
 RESTORE_PARTS = f"{GROUP}/restore-parts"
-"""On a warehouse: each new value is one request to attach the broken copies of lost parts."""
+"""Warehouse annotation: each new value is one request to attach the broken copies of lost parts."""
 MAX_PARTS = 5000
 """Further parts are counted, but not named. A Kubernetes object holds about 1.5 MB."""
 MAX_NOTES = 10
@@ -21,7 +21,7 @@ MAX_NOTES = 10
 class LostPart:
     name: str
     replica: str = ""
-    """Recorded before its copy there is attached, so that no other copy ever is."""
+    """The replica is recorded before its copy is attached, so that no other copy ever is."""
     restored: bool = False
 
 
@@ -34,7 +34,7 @@ class TableLoss:
     lost: int = 0
     """Parts that nobody has acknowledged."""
     parts: tuple[LostPart, ...] = ()
-    """Those of them whose names are known."""
+    """The lost parts whose names are known."""
     awaited: tuple[str, ...] = ()
     """Broken parts that no running replica has. ClickHouse gives them up if no other one does."""
     acknowledged: tuple[str, ...] = ()
@@ -65,7 +65,7 @@ class Loss:
 
     @property
     def id(self) -> str:
-        """Empty if there is nothing to acknowledge."""
+        """The ID is empty if there is nothing to acknowledge."""
         counts = sorted((table.uuid, table.lost) for table in self.tables if table.lost)
         text = f"{optional_text(self.since)} {optional_text(self.acknowledged_at)} {counts}"
         return hashlib.sha256(text.encode()).hexdigest()[:12] if counts else ""
@@ -100,7 +100,7 @@ def table_from(row: ReadOnlyDocument) -> TableLoss:
 
 
 def loss_status(loss: Loss) -> Document:
-    """For a merge patch, in which None removes a field."""
+    """Returns a merge patch, in which None removes a field."""
     return {
         "tables": [table_status(table) for table in loss.tables] or None,
         "since": optional_text(loss.since),

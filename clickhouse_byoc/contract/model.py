@@ -66,7 +66,7 @@ class Disk(StrEnum):
 
 @dataclass(frozen=True, kw_only=True)
 class Size:
-    """In units of 1 CPU and 4 GiB."""
+    """Replica size in units of 1 CPU and 4 GiB."""
 
     units: int
 
@@ -155,7 +155,7 @@ class Deployment:
     server_service_account: str = "default"
     keeper_service_account: str = "default"
     collector_service_account: str = ""
-    """Empty if the deployment has no identity for the collector, which then does not run."""
+    """The name is empty if the collector has no identity, and therefore does not run."""
     server_cloud: ServerCloud = field(default_factory=ServerCloud)
     releases: tuple[Release, ...] = ()
     image_control: str = "clickhouse-byoc/control"
@@ -175,7 +175,7 @@ class Deployment:
     destinations: tuple[Destination, ...] = ()
     fast_storage_classes: Mapping[int, str] = field(default_factory=dict, hash=False)  # by MiB/s
     hosting: Hosting | None = field(default=None, hash=False)
-    """None if the deployment has created its cluster."""
+    """Settings for an existing cluster; None if the deployment has created its cluster."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -196,7 +196,7 @@ class Warehouse:
     accept_experimental: bool = False
     disk: Disk = Disk.OBJECT_STORAGE
     data_bucket: str = ""
-    """Empty for the deployment's."""
+    """An empty name selects the deployment's bucket."""
     service_account: str = ""
     """The servers' service account; empty for the deployment's."""
     credentials_secret: str = ""
@@ -225,7 +225,7 @@ class Warehouse:
     seeding: bool = False
     packed_parts: bool = False
     writes_packed_parts: bool = False
-    """Recorded for good, once they are wanted and every replica can read them."""
+    """This is set for good once packed parts are wanted and every replica can read them."""
     system_tables_granted: bool = False
     """Only users with a grant can read the system tables."""
     server_config: ServerConfig = field(default_factory=ServerConfig)
@@ -261,15 +261,14 @@ class Warehouse:
 
     @property
     def source_known(self) -> bool:
-        """Whether servers can be created: their configuration contains the location of the
-        backup."""
+        """Servers can only be created once the backup's location, which their configuration
+        contains, is known."""
         return self.restore_from is None or (
             self.restore is not None and self.restore.place is not None
         )
 
     @property
     def has_keys(self) -> bool:
-        """Whether the servers have the data keys they need."""
         return self.encryption is None or self.encryption.made > 0
 
     @property
@@ -292,7 +291,7 @@ class Service:
     largest: Size
     created_at: datetime
     asked_size: Size | None = None
-    """As last requested. `size` is this within the bounds, or else the smallest."""
+    """The size as last requested. `size` is this size within the bounds, or else the smallest."""
     display_name: str = ""
     tags: tuple[tuple[str, str], ...] = ()
     generation: int = 1
@@ -312,7 +311,7 @@ class Service:
     """ClickHouse settings for queries of users."""
     server_config: ServerConfig = field(default_factory=ServerConfig)
     replica_config: ReplicaConfig = field(default_factory=ReplicaConfig)
-    """What new replicas get of it and of that of the warehouse. The controller adds it."""
+    """The combined service and warehouse configuration for new replicas. The controller adds it."""
     tls: Tls | None = None
     mysql: bool = False
     zone_safe_inserts: bool = False
@@ -321,9 +320,9 @@ class Service:
     activator_port: int | None = None
     front: Front = Front.REPLICAS
     outer_host: str = ""
-    """Its host name outside the cluster, if it has one."""
+    """The service's host name outside the cluster, if it has one."""
     has_mysql_port: bool = False
-    """The load balancers have it."""
+    """The load balancers have the MySQL port."""
     deleting: bool = False
     finalizing: bool = False
 
@@ -354,8 +353,8 @@ class Service:
 
     @property
     def without_tls_if_deleted(self) -> "Service":
-        """While it is deleted, replicas run without TLS: there are no clients, and the certificate
-        may already be gone."""
+        """Replicas of a service that is being deleted run without TLS: there are no clients, and
+        the certificate may already be gone."""
         return replace(self, tls=None) if self.deleting else self
 
     @property

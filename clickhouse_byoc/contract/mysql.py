@@ -1,14 +1,14 @@
 """Names of the MySQL interface that the platform, the controller and the ingress agree on."""
 
 MYSQL_FACT = "mysql"
-"""Exists among the facts of a deployment whose load balancers have the port."""
+"""This fact exists in a deployment whose load balancers have the MySQL port."""
 MYSQL_ENDPOINT = "ingress-mysql"
 MYSQL_USER_PREFIX = "mysql4"
-"""As in ClickHouse Cloud. For clients that send no host name, `mysql4SERVICE` and
-`mysql4SERVICE_NAME` name the service."""
+"""The prefix is the same as in ClickHouse Cloud. For clients that send no host name,
+`mysql4SERVICE` and `mysql4SERVICE_NAME` name the service."""
 MYSQL_PROFILE = "mysql"
 
 
 def mysql_user(service: str) -> str:
-    """It has the password and the rights of `default`."""
+    """This user has the password and the rights of `default`."""
     return MYSQL_USER_PREFIX + service

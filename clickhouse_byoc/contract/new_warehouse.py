@@ -11,8 +11,8 @@ from clickhouse_byoc.contract.volume import Throughput
 
 
 def new_warehouse_spec(asked: ReadOnlyDocument) -> Document:
-    """Whatever was asked for stays. Data on a volume might not fit into that of a smaller replica,
-    so such a volume does not follow the replica's size."""
+    """Adds defaults without overriding what was asked for. Data on a volume might not fit into that
+    of a smaller replica, so such a volume does not follow the replica's size."""
     in_bucket = asked.get("disk", Warehouse.disk) == Disk.OBJECT_STORAGE
     own_copies = asked.get("storageProfile", Warehouse.profile) == Warehouse.profile
     can_pack = in_bucket and own_copies and version_reads_packed_parts(asked.get("version", ""))

@@ -56,7 +56,7 @@ from clickhouse_byoc.contract.volume import CLASSES_FACT, Throughput, Volume
 
 
 def requested_warehouse(document: ReadOnlyDocument) -> Warehouse:
-    """Without the controller's records, in which a newer release may use unknown words."""
+    """Ignores the status, in which a newer release may use unknown values."""
     return warehouse_from({**document, "status": None})
 
 
@@ -144,7 +144,7 @@ def images_from(status: ReadOnlyDocument) -> Images:
 
 
 def draft_service(spec: ReadOnlyDocument) -> Service:
-    """For a spec without its object."""
+    """Parses a spec that is not stored in an object yet."""
     return service_from({"spec": spec})
 
 

@@ -56,5 +56,5 @@ def display_name_of(document: ReadOnlyDocument) -> str:
 
 
 def warehouse_name_of(document: ReadOnlyDocument) -> str:
-    """Of a Service or a Backup; empty if it names none."""
+    """Returns the warehouse that a Service or a Backup names; empty if it names none."""
     return str((document.get("spec") or {}).get("warehouse", ""))

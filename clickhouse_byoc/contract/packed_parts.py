@@ -10,7 +10,7 @@ MAX_PACKED_BYTES = 128 * 1024**2
 
 
 def can_pack_parts(warehouse: Warehouse) -> bool:
-    """On a volume they save nothing, and with shared objects they are not tested."""
+    """Packed parts save nothing on a volume, and are not tested with shared objects."""
     return warehouse.disk is Disk.OBJECT_STORAGE and warehouse.profile == Warehouse.profile
 
 

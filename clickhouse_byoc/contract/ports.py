@@ -9,7 +9,7 @@ MYSQL_TLS_PORT, MYSQL_PORT = 3306, 9004
 INTERSERVER_PORT = 9009
 """Replicas fetch parts from each other."""
 METRICS_PORT = 9363
-"""On servers and Keeper."""
+"""Servers and Keeper both use this port."""
 SIGNER_PORT = 9364
 """Metrics of the container that renews the credentials of a server's disks."""
 KEEPER_PORT, KEEPER_RAFT_PORT, KEEPER_CONTROL_PORT = 9181, 9234, 9182

@@ -18,7 +18,7 @@ INFORMATIONAL = frozenset(
         "UpToDate",
     }
 )
-"""Every other condition reports a problem with the status False, also one of a newer release."""
+"""Every other condition, even one of a newer release, reports a problem with the status False."""
 READINESS = frozenset({"Ready", "KeeperReady", "KeeperCopied"})
 RESTING_PHASES = frozenset({"Quiescing", "Idle", "Stopping", "Stopped", "Deleting"})
 STARTING_PHASES = frozenset({"Pending", "Creating", "Waking"})

@@ -93,7 +93,7 @@ class Restore:
     """What the original had and the new warehouse lacks."""
     rewritten: int = 0
     inactive: tuple[str, ...] = ()
-    """The first of `inactive_count` objects that wait for the activation."""
+    """The first few of the `inactive_count` objects that wait for the activation."""
     inactive_count: int = 0
     activation_seen: str = ""
     """The last request for activation that was answered."""

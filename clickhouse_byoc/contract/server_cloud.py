@@ -17,15 +17,15 @@ DiskSetting = str | bool | FromEnv | Mapping[str, str]
 
 
 class StorageType(StrEnum):
-    """As in the configuration of a disk."""
+    """The values are those in the configuration of a disk."""
 
     S3 = "s3"
     BLOB = "azure_blob_storage"
 
     @property
     def has_relative_keys(self) -> bool:
-        """Whether pointers omit the prefix of their disk. Replicas can then only read each other's
-        objects if all have the same prefix."""
+        """Pointers omit the prefix of their disk. Replicas can then only read each other's objects
+        if all have the same prefix."""
         return self is StorageType.BLOB
 
 
@@ -43,9 +43,9 @@ class ObjectStorage:
     own_credentials: bool = False
     """Whether a bucket can have a role or access keys of its own."""
     oldest_release: tuple[int, ...] = ()
-    """Of ClickHouse, for tables on this storage."""
+    """The oldest ClickHouse release that supports tables on this storage."""
     backup_settings: tuple[tuple[str, DiskSetting], ...] = ()
-    """More settings of the disks for backups."""
+    """Additional settings of the disks for backups."""
 
     def location(self, bucket: str, prefix: str, region: str = "") -> dict[str, DiskSetting]:
         """The settings of a disk that say where its objects are."""
@@ -53,7 +53,7 @@ class ObjectStorage:
         return {"endpoint": url, **({"region": region or self.region} if self.region else {})}
 
     def why_invalid(self, bucket: str, prefix: str = "") -> str:
-        """For names that the schema accepts, but that do not work on this storage."""
+        """Returns why a name that the schema accepts does not work on this storage, if so."""
         return ""
 
     def endpoint_in(self, region: str) -> str:
@@ -70,7 +70,7 @@ class Signer:
     command: tuple[str, ...] = ()
     pod_annotations: tuple[tuple[str, str], ...] = ()
     server_variables: tuple[tuple[str, str], ...] = ()
-    """These two keep every identity from the server."""
+    """These two fields keep the server from getting any identity."""
     credentials_expire: bool = True
 
 
@@ -78,7 +78,7 @@ class Signer:
 class ServerCloud:
     storage: ObjectStorage = field(default_factory=ObjectStorage)
     opener_options: tuple[str, ...] = ()
-    """More arguments for the program that decrypts data keys."""
+    """Additional arguments for the program that decrypts data keys."""
     identity_check: tuple[str, ...] = ()
     """Command of the control image that ends once the pod has its identity; empty if a pod has it
     from the start."""

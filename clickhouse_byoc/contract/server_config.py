@@ -31,7 +31,7 @@ class Entry:
     group: Group
     name: str
     value: str
-    """For a secret setting, the key in the Secret."""
+    """The value itself or, for a secret setting, its key in the Secret."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -58,7 +58,7 @@ class ReplicaConfig:
     files: tuple[tuple[str, bytes], ...] = field(default=(), repr=False)
     secret_values: tuple[str, ...] = field(default=(), repr=False)
     problem: str = ""
-    """Why no replica can be created with it."""
+    """Why no replica can be created with this configuration."""
 
     def setting(self, name: str) -> str | None:
         """The text of a top-level element, or None if the user has not set it."""
@@ -84,14 +84,15 @@ def value_text(value: object) -> str:
 
 
 def server_config_section(config: ServerConfig) -> Mapping[str, object]:
-    """Without the fields that are empty."""
+    """Omits empty fields."""
     groups = {group.value: config.values(group) for group in Group}
     fields = {**groups, "filesSecret": config.files_secret, "revision": config.revision}
     return {name: value for name, value in fields.items() if value}
 
 
 def server_config_id(warehouse: ServerConfig, service: ServerConfig) -> str:
-    """The status of a service records it, so releases must agree on it. Empty without any."""
+    """The status of a service records this ID, so releases must agree on it. It is empty if there
+    is no configuration."""
     sections = [server_config_section(warehouse), server_config_section(service)]
     if not any(sections):
         return ""

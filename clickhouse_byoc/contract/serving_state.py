@@ -1,6 +1,6 @@
 """What a client needs to know to reach a Service.
 
-It does without the typed model, whose import would add a third to the time of `byoc sql`.
+This avoids the typed model, whose import would add a third to the time of `byoc sql`.
 """
 
 from dataclasses import dataclass

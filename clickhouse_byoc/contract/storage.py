@@ -46,19 +46,19 @@ class Sweep:
 class StorageReport:
     measured_at: datetime
     data_bytes: int = 0
-    """One copy: the most that a single volume refers to."""
+    """Size of one copy: the most that a single volume refers to."""
     stored_bytes: int = 0
     stored_objects: int = 0
     shared_bytes: int = 0
     resting_bytes: int = 0
-    """Only volumes without a running server refer to these, so erased rows may stay in them."""
+    """Only volumes without a running server refer to this data, so erased rows may stay in it."""
     resting_since: datetime | None = None
     """When a pass first listed the one of these volumes that has rested longest."""
     garbage_bytes: int = 0
     garbage_objects: int = 0
     missing_objects: int = 0
     unconfirmed_objects: int = 0
-    """Absent in this pass only, which is normal when parts are merged."""
+    """Objects that were absent in this pass only, which is normal when parts are merged."""
     missing_examples: tuple[str, ...] = ()
     kept_because: str = ""
     """Why nothing is deleted, although the owner allows it."""
@@ -79,10 +79,10 @@ class StorageReport:
 class Pass:
     started_at: datetime
     volumes: tuple[str, ...]
-    """The UIDs of all claims when it started."""
+    """The UIDs of all claims when the pass started."""
     request: str = ""
     lists: tuple[str, ...] = ()
-    """Empty until every volume has one."""
+    """The lists are empty until every volume has one."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -94,7 +94,7 @@ class StorageStatus:
     early: bool = False
     """The next pass comes early: after a failure, or to look again at absent objects."""
     request: str = ""
-    """The last one that a pass has answered."""
+    """The last request that a pass has answered."""
     problem: str = ""
     lists: tuple[str, ...] = ()
     """The newest list of each volume."""
@@ -145,7 +145,7 @@ def pass_from(found: Mapping[str, Any]) -> Pass:
 
 
 def storage_document(status: StorageStatus) -> dict[str, Any]:
-    """For a merge patch: None removes a field."""
+    """Returns a merge patch, in which None removes a field."""
     return {
         "report": report_document(status.report) if status.report else None,
         "lastSweep": sweep_document(status.last_sweep),

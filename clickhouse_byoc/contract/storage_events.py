@@ -16,7 +16,7 @@ EVENTS: dict[StorageType, dict[str, str]] = {
         "WriteBufferFromS3Bytes": "MergeTreeDataWriterCompressedBytes",
     },
 }
-"""By their names for S3, in which alerts and panels are written."""
+"""Keys are the counters' names for S3, in which alerts and panels are written."""
 EVENT = re.compile(r"(?<=ClickHouseProfileEvents_)\w+")
 
 

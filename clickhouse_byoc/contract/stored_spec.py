@@ -21,12 +21,12 @@ RESTORED_FIELDS = ("keeper", "dataRetention", "systemTables", "seeding")
 
 
 def stored_spec(document: ReadOnlyDocument) -> Document:
-    """To pass on whole. Read single fields from the typed object."""
+    """Returns the spec for passing on whole. Read single fields from the typed object."""
     return dict(document.get("spec") or {})
 
 
 def stored_fields(spec: ReadOnlyDocument, names: Iterable[str]) -> Document:
-    """Those of the fields that are set."""
+    """Returns only the named fields that are set."""
     return {name: spec[name] for name in names if name in spec}
 
 
@@ -58,7 +58,7 @@ def restored_warehouse_spec(source: ReadOnlyDocument) -> Document:
 
 
 def drill_warehouse_spec(source: ReadOnlyDocument) -> Document:
-    """As small as possible, and leaves nothing behind."""
+    """The drill's warehouse is as small as possible, and leaves nothing behind."""
     return data_fields(source) | {
         "keeper": {"replicas": 1},
         "dataRetention": "delete",

@@ -17,7 +17,7 @@ class SystemTable:
     name: str
     reason: str
     columns: tuple[str, ...] = ()
-    """Empty for a table whose rows and columns have fixed names and contain only numbers."""
+    """No columns are listed if rows and columns have fixed names and contain only numbers."""
 
 
 def figures(name: str, reason: str) -> SystemTable:

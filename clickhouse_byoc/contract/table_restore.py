@@ -31,7 +31,7 @@ class TableRequest:
     backup: str
     database: str
     table: str = ""
-    """Empty for the whole database."""
+    """An empty name selects the whole database."""
     new_database: str
     new_table: str = ""
 
@@ -56,11 +56,11 @@ class TableRestore:
     step: Step = Step.PREPARING
     message: str = ""
     waiting_for: str = ""
-    """What keeps the step from being taken. It is tried until that ends."""
+    """The obstacle to the current step, which is retried until the obstacle is gone."""
     attempt: int = 1
     replica: str = ""
     tables: tuple[str, ...] = ()
-    """Those with rows of their own, by their names in the backup."""
+    """Tables with rows of their own, by their names in the backup."""
     views: tuple[str, ...] = ()
     """Views, dictionaries and other objects that are created after the tables."""
     skipped: tuple[str, ...] = ()
@@ -115,7 +115,7 @@ def recorded_tables(warehouse: ReadOnlyDocument) -> TableRestore | None:
 
 
 def current_table_restore(warehouse: ReadOnlyDocument) -> TableRestore | None:
-    """Returns the one that runs, or else the one that was requested, or else the last one."""
+    """Returns the running restore, or else the requested one, or else the last one."""
     request, recorded = requested_tables(warehouse), recorded_tables(warehouse)
     if request is None or (recorded and (not recorded.ended or recorded.request == request)):
         return recorded

@@ -32,8 +32,8 @@ def parser(parse: Callable[[ReadOnlyDocument], T]) -> Callable[[ReadOnlyDocument
 
 
 def parse_readable(parse: Callable[[D], T], documents: Iterable[D]) -> list[T]:
-    """For listings: logs an unreadable object and leaves it out. A check that protects data must
-    not use this, because it would take the object for absent."""
+    """Logs an unreadable object and leaves it out of a listing. A check that protects data must not
+    use this, because it would take the object for absent."""
     found = []
     for document in documents:
         try:

@@ -14,8 +14,8 @@ DATA_LEFT = "DataLeft"
 
 
 def run_of(meta: Mapping[str, Any]) -> str:
-    """The run that has created an object; empty for any other. Someone's copy of such an object has
-    the labels, but another name."""
+    """Returns the run that created an object; empty for any other object. Someone's copy of such an
+    object has the labels, but another name."""
     labels = meta.get("labels") or {}
     run: str = labels.get(RUN_LABEL, "")
     return run if labels.get(MARK_LABEL) == MARK and is_named_after(run, meta["name"]) else ""

@@ -8,7 +8,7 @@ from math import ceil
 from clickhouse_byoc.contract.limits import DEFAULT_VOLUME_GIB, UNIT_GIB
 
 CACHE_PERCENT = 60
-"""Of the volume. The rest is for pointers, system logs, and queries that continue on disk."""
+"""The cache's share of the volume. The rest is for pointers, system logs and query spills."""
 CACHE_PER_MEMORY = 4
 STANDARD_MIB_S, STANDARD_IOPS, MIB_S_PER_CPU = 125, 3000, 60
 IOPS_BY_THROUGHPUT = {250: 3000, 500: 4000, 1000: 8000}
@@ -36,7 +36,7 @@ class Volume:
     size_gib: int = DEFAULT_VOLUME_GIB
     storage_class: str = ""
     grows: bool = False
-    """Then `size_gib` is the minimum."""
+    """The volume grows with the replica's size, and `size_gib` is the minimum."""
     throughput: Throughput = Throughput.STANDARD
 
     def gib_for(self, memory_gib: int) -> int:
@@ -49,7 +49,7 @@ class Volume:
     def fast_mib_s_for(
         self, memory_gib: int, offered: Collection[int] = tuple(IOPS_BY_THROUGHPUT)
     ) -> int | None:
-        """Which of the faster storage classes a replica gets; None for no such class."""
+        """Returns the throughput of the faster storage class that a replica gets, or None."""
         if self.storage_class or self.throughput is Throughput.STANDARD or not offered:
             return None
         wanted = self.throughput.fixed_mib_s or memory_gib // UNIT_GIB * MIB_S_PER_CPU

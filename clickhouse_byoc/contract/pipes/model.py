@@ -10,13 +10,13 @@ from clickhouse_byoc.contract.pipes.status import PipePhase, PipeStatus
 
 MAX_PIPE_NAME_LENGTH = 40
 LOCAL_DATABASE = "_byoc_pipes"
-"""On each replica that reads for a pipe: its queues and views, which no other replica has."""
+"""Holds a pipe's queues and views on each replica that reads for it. It is not replicated."""
 COLLECTION_PREFIX = "_byoc_pipe_"
 SECRET_PREFIX = "pipe-"  # noqa: S105 - part of a name
 """A pipe sends its credentials to its source, so it must not be able to name other Secrets."""
 ERROR_TABLE_SUFFIX = "_clickpipes_error"
 BLOB_SCHEME = "az://"
-"""Of files in Azure Blob Storage. The container follows; the account is in the credentials."""
+"""URL scheme of Azure Blob Storage. The container follows; the account is in the credentials."""
 
 
 class SourceKind(StrEnum):
@@ -147,7 +147,7 @@ class TableDefinition:
 class Destination:
     database: str = "default"
     table: str = ""
-    """Empty for PostgreSQL, whose source names the tables."""
+    """The name is empty for PostgreSQL, whose source names the tables."""
     managed: bool = True
     """The controller creates the table."""
     columns: tuple[Column, ...] = ()
@@ -191,7 +191,7 @@ class Pipe:
 
     @property
     def key(self) -> str:
-        """For names in ClickHouse and in the source. A new pipe of the same name has another."""
+        """The key names things in ClickHouse and in the source. A recreated pipe gets another."""
         return f"{self.name}_{self.uid[:8]}".replace("-", "_")
 
     @property
@@ -207,5 +207,5 @@ class Pipe:
 
     @property
     def needs_service(self) -> bool:
-        """Its service must not sleep."""
+        """The pipe's service must not sleep."""
         return self.deleting or not (self.stop_wanted or self.has_ended)

@@ -51,12 +51,12 @@ def pipe_from(document: ReadOnlyDocument) -> Pipe:
 
 
 def service_name_of(document: ReadOnlyDocument) -> str:
-    """Of a Pipe; empty if it names none."""
+    """Returns the service that a Pipe names; empty if it names none."""
     return str((document.get("spec") or {}).get("service", ""))
 
 
 def source_from(section: ReadOnlyDocument) -> Source:
-    """For `spec.source`, with or without its defaults."""
+    """Parses `spec.source`, with or without its defaults."""
     [(kind, fields)] = with_defaults(schema.SOURCE, section).items()
     if kind == SourceKind.BUCKET:
         return bucket_from(fields)

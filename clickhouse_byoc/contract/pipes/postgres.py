@@ -127,7 +127,7 @@ class PostgresSource:
 
 
 def postgres_from(section: ReadOnlyDocument) -> PostgresSource:
-    """The section has its defaults."""
+    """The section must already have its defaults."""
     settings = section["settings"]
     tables = (with_defaults(TABLE_MAPPING, each) for each in section["tableMappings"])
     return PostgresSource(

@@ -41,7 +41,7 @@ EXPRESSION = {"maxLength": 1000}
 
 
 def fixed(*fields: str) -> list[Schema]:
-    """Also for optional fields, whose own rules would not see that they are added or removed."""
+    """Makes fields immutable, even optional ones, whose own rules miss being added or removed."""
     return [
         rule(
             f"has(self.{name}) ? has(oldSelf.{name}) && self.{name} == oldSelf.{name}"

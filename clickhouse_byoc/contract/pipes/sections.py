@@ -12,7 +12,7 @@ class PipeSections:
     field_mappings: list[Document]
     settings: Document
     sent_source: Document
-    """As a client of the API has sent it, without credentials; empty for other pipes."""
+    """The source as an API client has sent it, without credentials; empty for other pipes."""
     scaling: Document
 
 

@@ -1,4 +1,4 @@
-"""What the controller reports about a pipe: its type, its schema, and the way between them."""
+"""The status of a pipe: its type, its schema, and the conversion between them."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field
@@ -20,7 +20,7 @@ from clickhouse_byoc.contract.schemas.parts import (
 MAX_BAD_FILES = 20
 MAX_MESSAGE_CHARS = 1000
 IGNORED_NOTE = "fieldsWithoutColumn"
-"""Those of the newest file."""
+"""This note lists the fields of the newest file that have no column."""
 
 
 class PipePhase(StrEnum):
@@ -28,18 +28,18 @@ class PipePhase(StrEnum):
     SNAPSHOT = "Snapshot"
     RUNNING = "Running"
     DEGRADED = "Degraded"
-    """It cannot read or write at the moment, and keeps trying."""
+    """The pipe cannot currently read or write, and keeps trying."""
     STOPPING = "Stopping"
     STOPPED = "Stopped"
     COMPLETED = "Completed"
     FAILED = "Failed"
-    """The controller has stopped it, because trying again would do harm or cannot help."""
+    """The controller has stopped the pipe, because trying again would do harm or cannot help."""
     DELETING = "Deleting"
 
 
 @dataclass(frozen=True, kw_only=True)
 class Figures:
-    """None for what the source does not have, or what is not known."""
+    """A figure is None if the source does not have it, or if it is not known."""
 
     replicas: int | None = None
     rows_per_minute: int | None = None
@@ -70,7 +70,7 @@ FIGURES = {
         "Files with the same bytes as another, which deduplication may drop.",
     ),
 }
-"""For each attribute, its field in the status and its meaning."""
+"""Maps each attribute to its field in the status and its meaning."""
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -17,7 +17,7 @@ from clickhouse_byoc.contract.schemas.parts import (
 PHASES = ("Pending", "Approved", "Denied", "Active", "Ended", "Expired")
 MODES = ("always", "never", "window")
 SHORTEST_S, LONGEST_S = 900, 172_800
-"""Kubernetes issues no token for less than 10 minutes, and acting on an approval takes a moment."""
+"""Kubernetes issues no token for less than 10 minutes, and acting on an approval takes time."""
 MAX_NAME_LENGTH = 50
 MAX_LOG_ENTRIES = 50
 POLICY_NAME = "deployment"
