@@ -102,7 +102,7 @@ class Controller:
     lease: Lease
     cloud: Cloud
     started: bool = False
-    """False while another controller holds the lease and this one waits."""
+    """This is False while another controller holds the lease and this one waits."""
 
     def problem(self) -> str | None:
         """Returns a problem that only a restart fixes. An unavailable API server is not one."""

@@ -32,7 +32,7 @@ class Refusal:
 
     why: str
     passing: bool = False
-    """The reason ends without a user's help."""
+    """The reason is temporary and needs no action from a user."""
 
 
 class ProbeRefusedError(ClusterError):
@@ -81,7 +81,7 @@ class Databases(Protocol):
         ...
 
     def verify_seed(self, login: Login, peer: Peer, source: Peer) -> Doubt | None:
-        """Returns none if the seeded replica agrees with its source."""
+        """Returns None if the seeded replica agrees with its source."""
         ...
 
     def start_warm_up(
@@ -96,7 +96,7 @@ class Databases(Protocol):
     def leave(
         self, login: Login, peer: Peer, survivors: Sequence[Peer], check: Check | None
     ) -> None:
-        """Drops the replica's databases. Fails unless the check still holds at the last moment."""
+        """Drops the replica's databases. Fails unless the check still holds just before that."""
         ...
 
     def drop_broken_tables(self, login: Login, peer: Peer) -> None:

@@ -40,7 +40,7 @@ def next_pass(item: WorkItem, lane: Lane, delay: timedelta, now_s: float) -> tup
     """Returns the lane of the next pass and the seconds until it, after a pass in `lane` that wants
     to wait for `delay`.
 
-    Each object has its own moment in the period of routine passes. Otherwise all would stay due
+    Each object has its own offset in the period of routine passes. Otherwise all would stay due
     together after a start. No pass comes later than it wanted.
     """
     if not delay and lane is Lane.REQUEST:

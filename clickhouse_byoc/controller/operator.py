@@ -38,7 +38,7 @@ MAX_CONSECUTIVE_STEPS = 25
 DEBOUNCE_DELAY = timedelta(milliseconds=100)
 """Pod events arrive in bursts, so they are collected for one pass."""
 SYNC_TIMEOUT = timedelta(minutes=2)
-"""After this, the process exits and Kubernetes restarts it. Permissions or CRDs may be missing."""
+"""The process then exits, and Kubernetes restarts it. Permissions or CRDs may be missing."""
 
 log = structlog.get_logger("controller")
 

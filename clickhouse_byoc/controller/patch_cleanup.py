@@ -40,7 +40,8 @@ class PatchCleanup:
         self.ask(self.clean, by_warehouse.values())
 
     def clean(self, writers: Sequence[Service]) -> None:
-        """Asks each of their replicas, because only it may have a database that is not shared."""
+        """Asks each replica of the writers, because a database that is not shared may be on only
+        one."""
         cluster, peers = self.cluster, self.cluster.peers(writers)
         found = cluster.warehouse(Key(self.namespace, writers[0].warehouse))
         if not peers or found is None or found[0].recovering:

@@ -1,4 +1,4 @@
-"""Tell clients, probes and unknown data apart by the first bytes of a connection without TLS."""
+"""Distinguish clients, probes and unknown data by the first bytes of a connection without TLS."""
 
 import re
 from enum import StrEnum

@@ -24,7 +24,7 @@ class ProxyHeader:
 
 
 def read_proxy_header(data: bytes) -> ProxyHeader | None:
-    """Returns none while the header is incomplete."""
+    """Returns None while the header is incomplete."""
     if data[: len(SIGNATURE)] != SIGNATURE[: len(data)]:
         raise BadProxyHeaderError
     reader = ByteReader(data)

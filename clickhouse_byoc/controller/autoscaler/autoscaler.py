@@ -89,7 +89,7 @@ class Autoscaler:
     kube: KubeClient
     namespace: str
     measured: LoadHistory | None
-    """None if the deployment has no Prometheus. Only bounds and schedules apply then."""
+    """This is None if the deployment has no Prometheus. Only bounds and schedules apply then."""
     instruments: AutoscalerMetrics
     clock: Callable[[], datetime]
     most: Mode = Mode.APPLY

@@ -36,13 +36,13 @@ class BackupFiles:
         return parts_of(self.store.read(self.place, self.keys, f"{self.path}/.backup"))
 
     def unapplied_mutations(self, parts: set[PartName]) -> list[str]:
-        """The mutations that these parts of the backup have not had, by table."""
+        """Returns the mutations that are not applied to these parts of the backup, by table."""
         return [
             describe_unapplied(table) for table in unmutated_tables(self.read(MUTATIONS), parts)
         ]
 
     def read(self, names: bytes) -> list[tuple[tuple[str, str], str]]:
-        """The table and the text of each file whose name matches."""
+        """Returns the table and the text of each file whose name matches."""
         try:
             located = locate_files(self.chain(names))
         except ManifestError as error:

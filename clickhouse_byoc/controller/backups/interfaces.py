@@ -46,7 +46,7 @@ class BackupObjects(Protocol):
         ...
 
     def delete(self, backup: Backup) -> None:
-        """With its files."""
+        """Deletes the backup together with its files."""
         ...
 
     def announce(self, backup: Backup, reason: str, message: str, *, warning: bool) -> None: ...
@@ -102,7 +102,7 @@ class BackupSql(Protocol):
     def figures(
         self, login: Login, peer: Peer, databases: Sequence[str], wanted: set[PartName] | None
     ) -> Sequence[TableFigures] | None:
-        """None if there are too many parts to query."""
+        """Returns None if there are too many parts to query."""
         ...
 
     def prepare(

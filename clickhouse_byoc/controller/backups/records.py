@@ -38,8 +38,8 @@ class BackupRecords:
             self.tools.store.put(backup.place, keys, f"{backup.folder}/{RECORD}", content)
 
     def find_in(self, place: Place) -> bool:
-        """Whether a backup had no object. The objects are read before the bucket, so that a backup
-        that is being erased is either known or gone."""
+        """Returns whether a backup had no object. The objects are read before the bucket, so that a
+        backup that is being erased is either known or gone."""
         known = self.tools.objects.backups(self.namespace)
         folders = self.tools.store.folders(place, keys_of(self.tools, self.namespace, place), "")
         unknown = unknown_folders(place, folders, known)
@@ -49,7 +49,7 @@ class BackupRecords:
         return bool(found)
 
     def read(self, place: Place, folder: str) -> Backup | None:
-        """None for a folder without a usable record, which is left alone."""
+        """Returns None for a folder without a usable record, which is left alone."""
         store, path = self.tools.store, f"{folder}/{RECORD}"
         keys = keys_of(self.tools, self.namespace, place)
         if not 0 < (store.size(place, keys, path) or 0) <= MAX_RECORD_BYTES:

@@ -1,4 +1,5 @@
-"""Searches the buckets for backups without an object: at startup, every hour, and when one goes."""
+"""Searches the buckets for backups without an object: at startup, hourly, and when an object
+disappears."""
 
 import asyncio
 from collections.abc import Callable
@@ -28,7 +29,7 @@ class BackupSearch:
     records: BackupRecords
     clock: Callable[[], datetime]
     places: dict[str, Place] = field(default_factory=dict)
-    """Of the backups at the last check, by UID."""
+    """Places of the backups at the last check, by UID."""
     roots: dict[Place, datetime] = field(default_factory=dict)
     """When each bucket is listed next."""
     due: dict[Place, datetime] = field(default_factory=dict)

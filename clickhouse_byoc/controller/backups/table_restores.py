@@ -33,7 +33,7 @@ from clickhouse_byoc.warehouses.backups.storage import places
 EVERY = timedelta(seconds=2)
 RETRY_PAUSE = timedelta(seconds=20)
 HIDDEN = (Step.PREPARING, Step.COPYING, Step.REPLICATING)
-"""In these steps, no table has its name yet."""
+"""No table has its final name during these steps."""
 PARTLY = ", and the tables that already have their names are complete and stay"
 
 
@@ -46,7 +46,7 @@ class TableRestores:
     namespace: str
     clock: Callable[[], datetime]
     paused_until: dict[str, datetime] = field(default_factory=dict)
-    """By warehouse, after a failed attempt."""
+    """End of the pause after a failed attempt, by warehouse."""
 
     def due(self) -> Checks:
         now = self.clock()
@@ -135,5 +135,5 @@ def waiting(state: TableRestore, obstacle: str) -> TableRestore:
 
 
 def is_cancellable(state: TableRestore) -> bool:
-    """Once tables get their names, only a restore that cannot go on is given up."""
+    """Once tables get their names, only a restore that cannot continue may be cancelled."""
     return state.step in HIDDEN or (bool(state.waiting_for) and state.step is not Step.CLEANING_UP)

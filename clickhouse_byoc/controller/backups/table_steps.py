@@ -39,7 +39,7 @@ class TableSteps:
     peer: Peer
     """The replica that reads the backup, if it is still there."""
     serving: Sequence[Peer]
-    """Of all services."""
+    """The serving replicas of all services."""
     source: Callable[[], Source]
     """Raises RefusedError if the backup cannot be used."""
 
@@ -154,7 +154,7 @@ class TableSteps:
         return state.at(Step.VIEWS) if state.views else self.finish(state)
 
     def restore_views(self, state: TableRestore) -> TableRestore:
-        """It is tried once, because a materialized view takes new rows as soon as it exists."""
+        """This is tried only once, because a materialized view takes new rows once it exists."""
         found = self.rows(plan.progress(plan.operation_id(state, of_views=True)))
         try:
             if not found and not state.message:
@@ -185,7 +185,7 @@ class TableSteps:
         return state.at(Step.FAILED, state.message)
 
     def drop_drafts(self, state: TableRestore, keep: Iterable[str] = ()) -> None:
-        """Only the tables with the id of this request. The backup still has their rows."""
+        """Drops only the tables with the ID of this request. The backup still has their rows."""
         database, prefix = state.request.new_database, f"{plan.DRAFT_PREFIX}{state.request.id}_"
         if [row["engine"] for row in self.rows(plan.database_engine(database))] == ["Replicated"]:
             for name in sorted(self.existing_names(state) - set(keep)):

@@ -34,7 +34,7 @@ class LastCheck:
 class WriteChecks:
     cluster: Cluster
     sql: Sql
-    """Its statements must time out after WRITE_TIMEOUT."""
+    """The client's statements must time out after WRITE_TIMEOUT."""
     namespace: str
     clock: Callable[[], datetime]
     last: dict[str, LastCheck] = field(default_factory=dict)

@@ -18,7 +18,7 @@ NO_WATCH = b"\0"
 STAT = struct.Struct(">32xi20xi")
 """Version and number of children."""
 OPERATION = struct.Struct(">i?i")
-"""In a transaction: the kind of an operation, whether this is the end, and its error."""
+"""Header of an operation in a transaction: its kind, whether this is the end, and its error."""
 NO_KIND = -1
 MAX_PIPELINED_REQUESTS = 100
 
@@ -54,7 +54,7 @@ class KeeperSession:
         return found
 
     def children(self, path: str) -> list[str]:
-        """Empty if the node does not exist."""
+        """Returns an empty list if the node does not exist."""
         self.send(CHILDREN, text(path) + NO_WATCH)
         answer = self.answer(path, NO_NODE)
         names, at = [], 4
@@ -69,7 +69,7 @@ class KeeperSession:
             self.set(path, data)
 
     def set(self, path: str, data: bytes, *, times: int = 1) -> None:
-        """Each time raises the version of the node."""
+        """Each of the `times` writes raises the version of the node."""
         for _ in range(times):
             self.send(SET, set_request(path, data))
         for _ in range(times):
@@ -84,14 +84,14 @@ class KeeperSession:
         return self.answer(path, NODE_EXISTS) is not None
 
     def create_all(self, nodes: Mapping[str, bytes]) -> None:
-        """Their parents must exist, and they must not."""
+        """The nodes must not exist yet, but their parents must."""
         paths = list(nodes)
         for start in range(0, len(paths), MAX_PIPELINED_REQUESTS):
             batch = paths[start : start + MAX_PIPELINED_REQUESTS]
             self.commit(create={path: nodes[path] for path in batch}, replace={})
 
     def commit(self, *, create: Mapping[str, bytes], replace: Mapping[str, bytes]) -> None:
-        """All of it or nothing."""
+        """Applies all changes in one transaction."""
         requests = [(CREATE, create_request(*node)) for node in create.items()]
         requests += [(SET, set_request(*node)) for node in replace.items()]
         body = b"".join(OPERATION.pack(kind, False, -1) + request for kind, request in requests)
@@ -135,7 +135,7 @@ class KeeperSession:
         self.connection.sendall(buffer(struct.pack(">ii", self.xid, kind) + request))
 
     def answer(self, path: str, tolerated: int = OK) -> bytes | None:
-        """None for the tolerated error. Answers come in the order of the requests."""
+        """Returns None for the tolerated error. Answers come in the order of the requests."""
         packet = self.receive()
         _, _, error = struct.unpack_from(">iqi", packet)
         if error not in (OK, tolerated):
@@ -152,7 +152,7 @@ class KeeperSession:
 
 @contextmanager
 def keeper_session(address: str, timeout: timedelta = TIMEOUT) -> Iterator[KeeperSession]:
-    """It sends no pings, so it must not stay open during other work."""
+    """The session sends no pings, so it must not stay open during other work."""
     try:
         with socket.create_connection((address, KEEPER_PORT), timeout.total_seconds()) as link:
             session = KeeperSession(link)
@@ -181,7 +181,7 @@ def znode_from(answer: bytes) -> Znode:
 
 
 def buffer_at(packet: bytes, at: int) -> tuple[bytes, int]:
-    """Its content, and where the next field starts."""
+    """Returns the buffer's content, and the offset of the next field."""
     end = at + 4 + max(struct.unpack_from(">i", packet, at)[0], 0)
     return packet[at + 4 : end], end
 

@@ -103,7 +103,7 @@ def recover_tables(work: Workspace) -> str:
 def new_plan(
     work: Workspace, path: str, tables: Mapping[str, Replicas], leaders: Mapping[str, str]
 ) -> PartPlan | None:
-    """It is stored before any part is moved."""
+    """The plan is stored before any part is moved."""
     name, plan = next(iter(tables[path].values())), plan_table(work, tables[path], leaders)
     if plan is None:
         work.note(f"{name}: it stays read-only, because no replica that writes has it")

@@ -87,7 +87,7 @@ class TableRecovery:
             table = sql.remote_table(*place, login.user, login.password)
         rows = sql.rows_of(table, piece.parts)
         compare = sql.compare_counts(twin, piece.partition, rows)
-        # With one id, none of them starts while an earlier copy still runs.
+        # These statements share one query ID, so none starts while an earlier copy still runs.
         settings: Settings = {"query_id": f"recovery-{digest(twin)}", "max_query_size": 0}
         try:
             self.run(compare, settings)

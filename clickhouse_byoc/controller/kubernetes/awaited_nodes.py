@@ -20,7 +20,7 @@ QUERY_INTERVAL = timedelta(seconds=15)
 """The API server reads all events of the namespace for a response, so passes share it."""
 
 MAX_RESULT_AGE = timedelta(minutes=2)
-"""For this long, passes use the last answer instead of waiting for a slow query of another pass."""
+"""Passes use the last answer for this long instead of waiting for another pass's slow query."""
 
 
 @dataclass(frozen=True, kw_only=True)

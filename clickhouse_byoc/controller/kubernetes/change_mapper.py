@@ -40,7 +40,7 @@ class WorkKind(StrEnum):
     """Backups of one warehouse. The key is its name, and it may be gone."""
     PIPE = "Pipe"
     ACCESS = "Access"
-    """All requests for access, which are few and share one policy."""
+    """All access requests, which are few and share one policy."""
 
 
 @dataclass(frozen=True, order=True)

@@ -89,7 +89,7 @@ class KubeClient:
             return None
 
     def read(self, kind: str, namespace: str, name: str) -> Document | None:
-        """Like `find`, but with the fields that a cache leaves out."""
+        """Works like `find`, but includes the fields that a cache leaves out."""
         return self.find(kind, namespace, name)
 
     def list(self, kind: str, namespace: str, labels: Mapping[str, str]) -> list[Document]:
@@ -98,7 +98,7 @@ class KubeClient:
             return [dict(item) for item in found]
 
     def look_up(self, kind: str, namespace: str, term: Term) -> Sequence[Document]:
-        """For our own kinds. A cache answers without reading the other objects."""
+        """Finds objects of our own kinds. A cache answers without reading the other objects."""
         return [each for each in self.list(kind, namespace, {}) if term in terms_of(each)]
 
     def stream(self, kind: str, namespace: str) -> Iterator[Document]:
@@ -143,7 +143,7 @@ class KubeClient:
         return False
 
     def refresh_object(self, kind: str, namespace: str, name: str) -> None:
-        """Like `refresh_cache`, for one object."""
+        """Works like `refresh_cache`, for one object."""
 
     # Each write returns the resulting object.
 
@@ -205,7 +205,7 @@ class KubeClient:
         return found is not None and "deletionTimestamp" not in found["metadata"]
 
     def outdated_documents(self, documents: Sequence[Document]) -> Iterator[Document]:
-        """Documents that are missing in the cluster or differ from it."""
+        """Yields the documents that are missing in the cluster or differ from it."""
         for document in documents:
             meta = document["metadata"]
             current = self.find(kind_of(document), meta["namespace"], meta["name"])

@@ -37,7 +37,7 @@ from clickhouse_byoc.warehouses.pipes.reading import Problem, Reading
 LISTING_INTERVAL, LISTING_INTERVAL_ONCE = timedelta(seconds=10), timedelta(seconds=1)
 SAMPLING_INTERVAL = timedelta(minutes=5)
 TRACKED = "tracked"
-"""A note: Keeper has had the list of loaded files."""
+"""This note records that Keeper has had the list of loaded files."""
 FRESH_S = 30
 MAX_RETRIED_FILES = 1000
 
@@ -46,7 +46,7 @@ MAX_RETRIED_FILES = 1000
 class BucketDriver:
     sql: Sql
     slow_sql: Sql
-    """Waits for a listing."""
+    """This client waits long enough for a listing."""
     keeper: Callable[[Warehouse], AbstractContextManager[KeeperSession]]
     listed: Recent[files.Files | Problem] = field(default_factory=Recent)
     written: Recent[int] = field(default_factory=Recent)
@@ -184,7 +184,7 @@ def source_of(pipe: Pipe) -> BucketSource:
 
 
 def mark_of(queues: QueueTables, layout: Layout) -> str:
-    """Changes with the definition, and with the replicas that could hold locks."""
+    """The mark changes with the definition, and with the replicas that could hold locks."""
     serving = sorted(peer.rid for peer in queues.present if peer in queues.site.serving)
     replicas = hashlib.sha256(repr((serving, sorted(queues.silent))).encode()).hexdigest()
     return f"{queues.mark_for(layout)} {replicas[:8]}"
@@ -223,7 +223,7 @@ def read_progress(keeper: KeeperSession, pipe: Pipe) -> files.Progress:
 
 
 def give_up_files(keeper: KeeperSession, pipe: Pipe) -> None:
-    """A new queue passes over a file that has such a node. A running one does not look."""
+    """A new queue skips a file that has a failure node. A running queue does not check for one."""
     for name, node in files.hopeless_files(read_progress(keeper, pipe)).items():
         keeper.create(f"{tables.Names(pipe).keeper_path}/failed/{name}", node)
 
@@ -238,7 +238,7 @@ def require_progress(keeper: KeeperSession, pipe: Pipe) -> None:
 
 
 def release_files(keeper: KeeperSession, pipe: Pipe) -> None:
-    """No queue may run. Bad files are tried again once for each request of a user."""
+    """No queue may be running. Bad files are tried again once for each request of a user."""
     names = tables.Names(pipe)
     keeper.delete_children(f"{names.keeper_path}/processing")
     restarted = f"{names.keeper_folder}/restarted"

@@ -97,7 +97,7 @@ class KubePipes:
         return replace(pipe, status=status)
 
     def announce(self, pipe: Pipe, now: datetime, *, warning: bool) -> None:
-        """Without the message, which can quote a row: more people can read events than pipes."""
+        """Omits the message, which can quote a row: more people can read events than pipes."""
         status = pipe.status
         message = f"{status.phase}. `byoc pipe show {pipe.name}` has the details."
         self.kube.create(event_document(pipe, status.reason, message, now, warning=warning))

@@ -50,7 +50,7 @@ from clickhouse_byoc.warehouses.server.statements import sync_database
 SURVEY_INTERVAL = timedelta(seconds=10)
 """Each survey opens a connection to the source."""
 MAX_STATEMENTS = 20
-"""In one pass."""
+"""The limit applies to one pass."""
 CATALOG_TIMEOUT = timedelta(seconds=20)
 
 
@@ -239,7 +239,7 @@ class PostgresDriver:
 
 
 def survey_warehouse(server: QueueTables, peer: Peer) -> survey.Survey:
-    """From a replica that has all changes of the schema: a missing table ends the pipe."""
+    """Reads from a replica that has all schema changes, because a missing table ends the pipe."""
     names = tables.Objects(server.site.pipe)
     server.sql.run(server.login, peer.address, sync_database(names.pipe.destination.database))
     own = {row["name"]: row["comment"] for row in server.rows(peer, survey.own_tables_query(names))}

@@ -24,12 +24,12 @@ FOLDERS_NOTE = "fieldsInPaths"
 
 @dataclass(frozen=True, kw_only=True)
 class QueueTables:
-    """For one pass."""
+    """An instance is valid for one pass."""
 
     sql: Sql
     site: Site
     silent: dict[str, SqlError] = field(default_factory=dict)
-    """By replica: why it is not known what it has."""
+    """The error of each replica whose tables could not be listed."""
 
     @property
     def names(self) -> tables.Names:
@@ -43,7 +43,8 @@ class QueueTables:
 
     @cached_property
     def digest(self) -> str:
-        """Of all that defines the tables. Users can read it, so it must not help to guess."""
+        """Hashes all that defines the tables. Users can read the digest, so it must not help them
+        guess credentials."""
         pipe = self.site.pipe
         parts = (pipe.source, pipe.destination.columns, pipe.field_mappings, pipe.settings)
         text = repr((parts, pipe.restart_token, sorted(self.site.credentials.items())))
@@ -52,7 +53,7 @@ class QueueTables:
         return hmac.new(key, text.encode(), hashlib.sha256).hexdigest()[:10]
 
     def read_layout(self) -> Layout:
-        """From the first serving replica, so that it does not alternate during an ALTER."""
+        """Reads the first serving replica, so that results do not alternate during an ALTER."""
         pipe = self.site.pipe
         peers = [peer for peer in self.site.serving if peer in self.present]
         rows = self.rows(peers[0], samples.columns_query(pipe)) if peers else []
@@ -65,7 +66,7 @@ class QueueTables:
 
     @cached_property
     def present(self) -> dict[Peer, Present]:
-        """Of the replicas that answer."""
+        """Returns the parts on each replica that answers."""
         found: dict[Peer, Present] = {}
         for peer in (*self.site.serving, *self.site.standing_by):
             try:
@@ -84,7 +85,7 @@ class QueueTables:
 
     @property
     def readers(self) -> list[Peer]:
-        """Those whose queue is of this spec, though perhaps for an earlier form of the table."""
+        """Returns replicas whose queue is for this spec, if perhaps for an older table layout."""
         marks = {parts.get(tables.QUEUE, "") for parts in self.present.values()}
         return [p for mark in marks if mark.startswith(self.digest) for p in self.current(mark)]
 
@@ -106,7 +107,7 @@ class QueueTables:
         return bool(current) and wanted == current
 
     def mismatch(self, readers: Sequence[Peer]) -> Problem | None:
-        """Only if all agree: one replica can be behind, or be attaching the table again."""
+        """Reports a mismatch only if all agree: one can be behind, or be reattaching the table."""
         place, problem = self.site.pipe.destination, None
         for peer in readers:
             rows = self.rows(peer, tables.column_names_query(place))
@@ -158,7 +159,7 @@ class QueueTables:
             self.sql.run(self.login, peer.address, drop_collection(name))
 
     def remove_collections(self) -> bool:
-        """False if the warehouse stays, and has no replica to do it."""
+        """Returns False if the warehouse stays, but has no replica that can drop them."""
         if self.site.warehouse is None or self.site.warehouse.deleting:
             return True
         for peer in self.site.writers[:1]:

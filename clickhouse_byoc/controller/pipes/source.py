@@ -29,14 +29,14 @@ class Site:
     serving: tuple[Peer, ...]
     """Replicas of its service that have every table and receive clients."""
     standing_by: tuple[Peer, ...]
-    """Its other running replicas: those that join, and those that leave."""
+    """The service's other running replicas, which are joining or leaving."""
     writers: tuple[Peer, ...]
     """Serving replicas of the warehouse that may write, with those of its service first."""
     now: datetime
 
 
 class PipeRefusedError(ClusterError):
-    """Trying again cannot help. From `start`, it makes the pipe Failed."""
+    """Trying again cannot help. If `start` raises this, the pipe becomes Failed."""
 
     def __init__(self, reason: str, message: str) -> None:
         super().__init__(message)
@@ -44,7 +44,7 @@ class PipeRefusedError(ClusterError):
 
 
 class StepPendingError(ClusterError):
-    """The step has to wait for a moment, which is not worth a report."""
+    """The step has to wait briefly, which is not worth a report."""
 
 
 class SourceDriver(Protocol):

@@ -302,7 +302,7 @@ def stop(context: StepContext, rid: str) -> None:
 
 
 def quiesce(context: StepContext, rid: str) -> None:
-    """Record this first, so that merges are always resumed later."""
+    """The request is recorded first, so that merges are always resumed later."""
     context.cluster.note(context.service, rid, {names.QUIETED_AT: moment_text(context.now)})
     context.databases.quiesce(login_of(context), context.peer(rid))
 

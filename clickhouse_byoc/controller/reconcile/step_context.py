@@ -29,7 +29,7 @@ class StepContext:
     addresses: dict[str, str]
     survivors: Sequence[Peer]
     readers: Sequence[Peer]
-    """Serving replicas of other read-only services. They stand in if no survivor is left."""
+    """Serving replicas of other read-only services. They are used if no survivor is left."""
     catalog: Catalog
     keep_volumes: bool
     must_evict: bool

@@ -320,8 +320,8 @@ def phase_of(view: WarehousePass, before: str | None) -> str:
 
 
 def is_founded(view: WarehousePass, reported: Reported) -> bool:
-    """Returns whether Keeper has been founded. From then on, services can rely on it, because no
-    member may start without data any more."""
+    """Returns whether Keeper has been bootstrapped. From then on, services can rely on it, because
+    no member may start without data any more."""
     told_before = bool((reported.status.get("keeper") or {}).get("founded"))
     written = view.warehouse.ensemble.founded and not view.observed.objects_differ
     return told_before or written

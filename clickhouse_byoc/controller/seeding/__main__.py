@@ -24,7 +24,8 @@ from clickhouse_byoc.seeding.volume import Volume
 from clickhouse_byoc.warehouses.manifests.seed import PASSWORD_VARIABLE
 
 MAX_ATTEMPTS, ATTEMPT_PAUSE = 3, timedelta(seconds=5)
-"""These apply to failed requests. Network policies and identities can reach a new pod late."""
+"""These limits apply to failed requests. Network policies and identities can reach a new pod
+late."""
 MANIFEST_PAUSE = timedelta(milliseconds=500)
 
 

@@ -19,8 +19,8 @@ class SeedChecks:
     source: Peer
 
     def register_databases(self) -> Doubt | None:
-        """Registers the replica's databases in Keeper. One that was dropped meanwhile is a doubt,
-        because the statement would bring it back."""
+        """Registers the replica's databases in Keeper. One that was dropped meanwhile raises a
+        doubt, because the statement would bring it back."""
         unregistered = self.rows(self.replica, statements.UNREGISTERED_DATABASES)
         existing = {row["uuid"] for row in self.rows(self.source, statements.DATABASES)}
         for row in unregistered:

@@ -103,7 +103,7 @@ class DatabaseSharing:
     def check(
         self, originals: Sequence[Original], shared: tuple[Peer, Row] | None, *, begun: bool
     ) -> list[LocalTable]:
-        """Returns their tables."""
+        """Checks the originals, and returns their tables."""
         for one in originals:
             self.check_rows(one)
         tables = [table for one in originals for table in self.tables(one.peer, one.name)]
@@ -149,7 +149,7 @@ class DatabaseSharing:
             self.check_quiet(originals, SHORT_QUERY.total_seconds())
 
     def await_writable(self, originals: Sequence[Original]) -> None:
-        """A new table is read-only for a moment on the replicas that did not create it."""
+        """A new table is briefly read-only on the replicas that did not create it."""
         statement = sharing_statements.read_only_in(self.name)
         if any(self.rows(one.peer, statement) for one in originals):
             time.sleep(SHORT_QUERY.total_seconds())

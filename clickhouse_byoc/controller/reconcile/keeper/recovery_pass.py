@@ -208,7 +208,7 @@ class RecoveryPass:
         return replace(recovery, phase=RecoveryPhase.DONE, message="")
 
     def stop_all(self) -> str:
-        """Returns what it waits for."""
+        """Stops all servers, and returns what is still awaited."""
         for replica in self.replicas:
             if replica.seen.serving:
                 self.world.cluster.set_serving(replica.service, replica.seen.rid, serving=False)
