@@ -1,8 +1,8 @@
 """Progress of a replica that copies the data of its warehouse.
 
 Two questions are kept apart. Does the copy move? Only work that is overdue counts, so inserts that
-arrive at once do not stand in for a part that never does. Does it catch up? That is so while what
-is missing reaches new lows, which inserts, merges and drops cannot cause without end.
+arrive at once do not hide a part that never does. Does it catch up? It does while the missing data
+reaches new lows, which inserts, merges and drops cannot cause indefinitely.
 """
 
 from __future__ import annotations
@@ -24,11 +24,11 @@ last low."""
 
 @dataclass(frozen=True, kw_only=True)
 class Contents:
-    """What one replica has of the replicated databases."""
+    """The replicated tables and data on one replica."""
 
     tables: int = 0
     bytes: int = 0
-    """Of active parts, and of fetches that are still running."""
+    """Size of the active parts, and of fetches that are still running."""
     parts: int = 0
 
 
@@ -38,11 +38,11 @@ class Work:
 
     overdue: int = 0
     still_overdue: int = 0
-    """Those of them that were already overdue at the previous measurement."""
+    """Overdue fetches that were already overdue at the previous measurement."""
     fetched_bytes: int = 0
-    """Received so far by fetches that have been running for long."""
+    """Bytes received so far by fetches that have been running for long."""
     merged_bytes: int = 0
-    """Read so far by running merges and mutations."""
+    """Bytes read so far by running merges and mutations."""
     tasks: int = 0
     creates_tables: bool = False
 
@@ -71,7 +71,7 @@ class Missing:
 
 @dataclass(frozen=True, kw_only=True)
 class Progress:
-    """Stored on the replica, so that a restarted controller continues with it."""
+    """Progress is stored on the replica, so that a restarted controller continues with it."""
 
     started_at: datetime
     noted_at: datetime
@@ -89,7 +89,7 @@ class Progress:
 
     @property
     def remaining(self) -> timedelta | None:
-        """None while there is no basis for an estimate."""
+        """Returns None while there is no basis for an estimate."""
         missing = self.last.missing.bytes
         if not missing or self.gain_per_s < 1 or self.stopped_for + self.silent_for >= MAX_GAP:
             return None
@@ -158,7 +158,7 @@ def fall_behind(progress: Progress, gap: timedelta, limits: Limits) -> Progress:
 
 
 def with_rates(before: Progress, seen: Measurement, now: datetime) -> Progress:
-    """Moving averages. Data that is dropped on either side counts for neither."""
+    """Updates the moving averages. Data that is dropped on either side counts for neither."""
     span = now - before.measured_at
     if span <= ZERO:
         return before

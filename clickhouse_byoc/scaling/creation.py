@@ -69,7 +69,7 @@ def admit(seen: ObservedReplicas, now: datetime) -> Step | None:
 
 
 def warm_up(seen: ObservedReplicas, ready: Sequence[ReplicaSeen], now: datetime) -> Step | None:
-    """Only while other replicas serve, because a cold replica is better than none."""
+    """Warms caches only while other replicas serve, because a cold replica is better than none."""
     if not (
         seen.wanted.has_cache and any(r.up and was_there_before(r, ready) for r in seen.replicas)
     ):
@@ -223,7 +223,7 @@ def progress(seen: ObservedReplicas, now: datetime) -> Step | None:
 
 
 def is_measured(replica: ReplicaSeen) -> bool:
-    """From its first response until it serves, except while it has no Keeper."""
+    """A replica is measured from its first response until it serves, except without Keeper."""
     probe = replica.probe
     if replica.serving or (probe is not None and probe.keeper_lost):
         return False
@@ -278,7 +278,7 @@ TROUBLES = {
 
 
 def since(replica: ReplicaSeen) -> datetime:
-    """When the current stage of the replica started, according to Kubernetes."""
+    """Returns when the current stage of the replica started, according to Kubernetes."""
     begun = replica.created_at
     if replica.scheduled_at is not None and replica.pod is not PodPhase.PENDING:
         begun = max(begun, replica.scheduled_at)
@@ -315,7 +315,7 @@ def stage(seen: ObservedReplicas, replica: ReplicaSeen) -> Step | None:
 
 
 def next_check_delay(replica: ReplicaSeen, limits: Limits) -> timedelta:
-    """Each look queries all replicas of the service, so a long copy gets fewer."""
+    """Each check queries all replicas of the service, so a long copy is checked less often."""
     remaining = replica.progress.remaining if replica.progress else None
     far = remaining is not None and remaining > 4 * limits.measure_every
     return limits.measure_every if far else limits.look_soon

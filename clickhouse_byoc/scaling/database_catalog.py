@@ -12,7 +12,7 @@ from datetime import datetime
 from clickhouse_byoc.scaling.replicas import DatabaseChanges, ReplicaSeen
 
 MAX_CHANGES = 3000
-"""Older ones are forgotten, so that the record fits into a ConfigMap."""
+"""Older changes are forgotten, so that the record fits into a ConfigMap."""
 IN_TRANSIT = " (in transit)"
 """Suffix of the name that a database has while the controller drops it, or swaps two names."""
 
@@ -23,7 +23,7 @@ Names = Mapping[str, str]
 @dataclass(frozen=True, kw_only=True)
 class Change:
     name: str | None
-    """None if the database was dropped."""
+    """The new name; None if the database was dropped."""
     revision: int
 
 
@@ -40,7 +40,7 @@ class Catalog:
         return self.changes[uuid].name if uuid in self.changes else otherwise
 
     def current(self, names: Names) -> dict[str, str]:
-        """Without dropped databases, and with the latest names."""
+        """Omits dropped databases, and applies the latest names."""
         latest = {uuid: self.name_of(uuid, name) for uuid, name in names.items()}
         return {uuid: name for uuid, name in latest.items() if name is not None}
 
@@ -56,9 +56,11 @@ class QueuedStatements:
     """Database statements with ON CLUSTER that name one replica."""
 
     pending: bool = False
-    """It has yet to run some. They refer to databases by name, so nothing may change before."""
+    """The replica has yet to run some statements. They refer to databases by name, so nothing may
+    change before."""
     created: Mapping[str, tuple[str, datetime]] = field(default_factory=dict)
-    """Databases that it has created, by UUID, with their name and the time of the statement."""
+    """Databases that the replica has created, by UUID, with their name and the time of the
+    statement."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -89,7 +91,8 @@ class Comparison:
 
     @property
     def watched(self) -> bool:
-        """Recorded since its pod started, so it has not caught up on old statements since."""
+        """The record dates from after the pod's start, so the replica has not caught up on old
+        statements since then."""
         record, born = self.replica.databases_recorded, self.replica.pod_created_at
         return record is not None and (born is None or record.at >= born)
 
@@ -100,7 +103,7 @@ class Comparison:
         return not (current and self.watched and self.has == by_uuid(self.replica.known_databases))
 
     def has_followed(self, uuid: str) -> bool:
-        """It was recorded after the last change of this database."""
+        """Checks whether the replica was recorded after the last change of this database."""
         record, change = self.replica.databases_recorded, self.catalog.changes.get(uuid)
         return change is None or (record is not None and record.revision >= change.revision)
 
@@ -109,7 +112,7 @@ class Comparison:
         return self.replica.admitted_at is not None and uuid != self.default_uuid
 
     def vanished(self) -> dict[str, str]:
-        """Databases that a user may have dropped here. That has to be verified."""
+        """Returns the databases that a user may have dropped here. That has to be verified."""
         has = self.has
         return {
             uuid: name
@@ -137,7 +140,7 @@ class Comparison:
         return found
 
     def due(self) -> dict[str, str | None]:
-        """Changes that it has not followed, and can: the new name is free, or becomes free."""
+        """Returns the changes not yet followed here whose new name is free, or becomes free."""
         has = self.has
         wanted = {uuid: self.wanted_name(uuid, name) for uuid, name in has.items()}
         moves = {uuid: name for uuid, name in wanted.items() if name != has[uuid]}
@@ -165,7 +168,8 @@ class Comparison:
         return self.replica.probe.local_databases if self.replica.probe else ()
 
     def lacks(self) -> tuple[str, ...]:
-        """Databases that it can create. One with the name of a local database comes by sharing."""
+        """Returns the missing databases that the replica can create. One with the name of a local
+        database arrives by sharing instead."""
         has = self.has
         taken = {*has.values(), *self.local}
         missing = {name for uuid, name in self.reference.items() if uuid not in has}

@@ -12,7 +12,7 @@ SHORT_QUERY = timedelta(seconds=1)
 
 
 def record_changes(seen: ObservedReplicas, now: datetime) -> Step | None:
-    """Comes before any replica follows the catalog, stops, or gets a missing database again."""
+    """This runs before any replica follows the catalog, stops, or gets a missing database again."""
     for replica in seen.replicas:
         if made := replica.database_plan.made:
             return step_on(seen, replica, Action.RECORD_DATABASE_CHANGES, reason_of(made))

@@ -25,7 +25,7 @@ ASSUMED_BYTES_PER_S = 200 * MIB
 ASSUMED_PARTS_PER_S = 7
 MIN_TIMED_BYTES = 10 * GIB
 MIN_TIMED_PARTS = 500
-"""With less, the time of a replica is mostly that of its start, and says nothing about speed."""
+"""With fewer parts, a replica's time is mostly that of its start, and says nothing about speed."""
 MIN_CHANGED_BYTES, MIN_CHANGED_PARTS = 64 * MIB, 100
 BYTES_TOLERANCE, PARTS_TOLERANCE = 0.1, 0.25
 """Inserts and merges change the size all the time. A recorded one stays while it is this close."""
@@ -53,7 +53,7 @@ class WarehouseData:
     size: DataSize = field(default_factory=DataSize)
     last_copy: Transfer | None = None
     last_seed: Transfer | None = None
-    """Also of a replica that shares the data: both take time for each part."""
+    """This may also be from a replica that shares the data: both take time for each part."""
     timed_until: datetime | None = None
     """Transfers that ended by then have been looked at. The data may have grown since."""
 
@@ -105,7 +105,7 @@ def needs_new_replicas(*, resized: bool, replicas: int, wanted_replicas: int) ->
 
 
 def with_size(data: WarehouseData, size: DataSize) -> WarehouseData:
-    """Unchanged while the recorded size is close enough for an estimate."""
+    """Keeps the recorded size while it is close enough for an estimate."""
     known = data.size
     grown, added = abs(size.bytes - known.bytes), abs(size.parts - known.parts)
     bytes_differ = grown > max(known.bytes * BYTES_TOLERANCE, MIN_CHANGED_BYTES)
@@ -114,7 +114,7 @@ def with_size(data: WarehouseData, size: DataSize) -> WarehouseData:
 
 
 def with_transfer(data: WarehouseData, transfer: Transfer, method: Method) -> WarehouseData:
-    """Keeps the latest one that was large enough to show a speed."""
+    """Keeps the latest transfer that was large enough to show a speed."""
     if data.timed_until is not None and transfer.ended_at <= data.timed_until:
         return data
     data, copies = replace(data, timed_until=transfer.ended_at), method is Method.COPY

@@ -137,7 +137,8 @@ def notice(memory: Memory, present: Present, now: datetime) -> Memory:
 
 
 def our_change_is_newer(memory: Memory, present: Present) -> bool:
-    """Whether our last change came after the last check, so that a user's change replaced it."""
+    """Checks whether our last change came after the last check, so that a user's change replaced
+    it."""
     if present.our_change_at is None or memory.checked_at is None:
         return False
     return present.our_change_at >= memory.checked_at

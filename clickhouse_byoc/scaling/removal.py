@@ -107,7 +107,7 @@ def next_drain_step(
 
 
 def why_held(seen: ObservedReplicas, replica: ReplicaSeen, now: datetime) -> Step | None:
-    """Why a drained replica cannot be removed yet; None once nothing would be lost."""
+    """Returns why a drained replica cannot be removed yet; None once nothing would be lost."""
     if replica.abandoned:
         return None
     if not replica.severed:
@@ -130,7 +130,7 @@ def why_held(seen: ObservedReplicas, replica: ReplicaSeen, now: datetime) -> Ste
 def wait_for_proof(
     seen: ObservedReplicas, replica: ReplicaSeen, state: State, now: datetime
 ) -> Step:
-    """The others always need a moment for its last parts."""
+    """The other replicas always need a short time to fetch its last parts."""
     began = max(filter(None, (replica.draining_since, replica.ready_at)), default=now)
     step = wait_for(replica, state, Reason.PARTS_NOT_PROVEN, seen.limits.look_soon)
     return replace(step, expected=now - began < seen.limits.hand_over)

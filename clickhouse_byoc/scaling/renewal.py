@@ -9,7 +9,7 @@ from clickhouse_byoc.scaling.steps import Reason, State
 
 
 def is_outdated(seen: ObservedReplicas, replica: ReplicaSeen) -> bool:
-    """It is what users have asked for, but an earlier release defined it."""
+    """Checks whether the replica is as users requested, but an earlier release defined it."""
     wanted = seen.wanted
     as_requested = bool(wanted.request) and replica.request == wanted.request
     return as_requested and replica.spec_hash != wanted.spec_hash

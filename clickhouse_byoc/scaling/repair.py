@@ -62,8 +62,8 @@ def outdate_doomed(seen: ObservedReplicas) -> ObservedReplicas:
 
 
 def discard_emptied(seen: ObservedReplicas, now: datetime) -> Step | None:
-    """Keeper knows its name, so it cannot join again. While no other replica serves, it stays:
-    Keeper's record of its tables must not give way to empty ones."""
+    """Keeper knows the replica's name, so it cannot join again. While no other replica serves, it
+    stays: Keeper's record of its tables must not be replaced with empty ones."""
     emptied = next((r.rid for r in seen.replicas if r.lost_volume and not r.removing), None)
     if emptied is None or not seen.warehouse_serves:
         return None

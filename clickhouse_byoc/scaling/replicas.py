@@ -33,12 +33,12 @@ class StartRepair(StrEnum):
 
 @dataclass(frozen=True, kw_only=True)
 class UnloadableTable:
-    """It keeps its server from starting."""
+    """A table that keeps its server from starting."""
 
     name: str
     error_code: str
     file: str
-    """Its definition on the volume."""
+    """The file with the table's definition on the volume."""
     repair: StartRepair | None = None
 
 
@@ -56,7 +56,7 @@ class NotShared:
     why: str
     tried_at: datetime
     passing: bool = False
-    """A reason ends without a user's help."""
+    """One of the reasons is temporary and needs no action from a user."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -76,7 +76,7 @@ class DatabasePlan:
     due: DatabaseChanges = ()
     """Changes in the catalog that this replica lacks."""
     waits_for: str = ""
-    """Why neither is known yet."""
+    """Why `made` and `due` are not known yet."""
     unrecorded: bool = False
     notices: tuple[str, ...] = ()
     """Differences that only a user can resolve."""
@@ -110,7 +110,7 @@ class Probe:
     late_parts: int = 0
     """Parts that it has lacked for longer than `Limits.synced_delay`."""
     failing_parts: int = 0
-    """Those of them that it has tried to fetch in vain."""
+    """Late parts that the replica has tried and failed to fetch."""
     overdue_parts: int = 0
     """Parts that it has lacked for longer than `Limits.far_behind`."""
     user_queries: int = 0
@@ -119,7 +119,7 @@ class Probe:
     """Duration of the longest of these queries."""
     backups: int = 0
     warming: bool = False
-    """The query that fills its cache runs."""
+    """The query that fills the replica's cache is running."""
     keeper_lost: bool = False
     volume_full: bool = False
     version: str = ""
@@ -137,7 +137,7 @@ class ReplicaSeen:
     created_at: datetime
     request: str = ""
     deferred: bool = False
-    """It stands in for a replica of the new release until the maintenance window."""
+    """The replica substitutes for one of the new release until the maintenance window."""
     pod: PodPhase = PodPhase.ABSENT
     pod_created_at: datetime | None = None
     volume_created_at: datetime | None = None
@@ -168,7 +168,7 @@ class ReplicaSeen:
     review_since: datetime | None = None
     warming_since: datetime | None = None
     progress: Progress | None = None
-    """Of its copy; None if it had nothing to wait for, and once it serves."""
+    """Progress of the replica's copy; None if it had nothing to wait for, and once it serves."""
     seed: SeedRecord | None = None
     packer: Packer | None = None
     probe: Probe | None = None
@@ -190,7 +190,7 @@ class ReplicaSeen:
 
     @property
     def up(self) -> bool:
-        """Clients can reach it and it responds."""
+        """Clients can reach the replica, and it responds."""
         answers = self.probe is not None and self.probe.joined
         return self.serving and self.pod is PodPhase.READY and answers
 
@@ -200,18 +200,18 @@ class ReplicaSeen:
 
     @property
     def holds_data(self) -> bool:
-        """It has had clients, and nothing shows that its data is gone or given up."""
+        """The replica has had clients, and nothing shows that its data is gone or given up."""
         return self.admitted_at is not None and not (self.removing or self.lost_volume)
 
     @property
     def usable(self) -> bool:
-        """It could answer clients with the warehouse's data."""
+        """The replica could answer clients with the warehouse's data."""
         answers = self.probe is not None and self.probe.joined
         return self.holds_data and self.pod is PodPhase.READY and answers and not self.stopped
 
     @property
     def withdrawn(self) -> bool:
-        """Its present pod has lost its clients to a better replica."""
+        """The replica's present pod has lost its clients to a better replica."""
         since, born = self.withdrawn_at, self.pod_created_at
         return since is not None and not self.serving and (born is None or born <= since)
 
@@ -231,12 +231,12 @@ class ReplicaSeen:
 
     @property
     def soaking_failed(self) -> bool:
-        """Was admitted, then withdrawn, and not admitted again."""
+        """The replica was admitted, then withdrawn, and not admitted again."""
         return self.soak_failures > 0 and self.served_at is None
 
     @property
     def fresh(self) -> bool:
-        """Not yet admitted for good."""
+        """The replica has not been admitted for good yet."""
         return self.admitted_at is None or self.soaking_failed
 
     @property
@@ -268,19 +268,19 @@ class ObservedReplicas:
     replicas: tuple[ReplicaSeen, ...] = ()
     op: Operation | None = None
     warehouse_serves: bool = False
-    """A replica of any of its services does."""
+    """A replica of any service of the warehouse serves."""
     needs_source: bool = False
     """The warehouse may have data, so new replicas must not start out empty."""
     limits: Limits = field(default_factory=Limits)
 
     @property
     def has_source(self) -> bool:
-        """Whether a running replica has the warehouse's data."""
+        """A running replica has the warehouse's data."""
         return self.warehouse_serves or any(replica.usable for replica in self.replicas)
 
     @property
     def given_up(self) -> bool:
-        """Only another request starts a new attempt."""
+        """Too many costly attempts have failed. Only another request starts a new one."""
         op = self.op
         if op is None or not op.aims_at(self.wanted):
             return False
@@ -301,7 +301,7 @@ def is_synced(replica: ReplicaSeen, limits: Limits) -> bool:
 
 
 def describe_lag(replica: ReplicaSeen, limits: Limits) -> str:
-    """Empty if it is in sync. Without figures, so that the status changes rarely."""
+    """Describes the lag, if any. The text has no figures, so that the status changes rarely."""
     probe, plan = replica.probe, replica.database_plan
     if probe is None or replica.pod is not PodPhase.READY:
         return "not responding"

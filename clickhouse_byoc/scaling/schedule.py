@@ -68,7 +68,7 @@ def next_occurrence(entries: Sequence[Entry], now: datetime) -> Occurrence | Non
 
 
 def lasts_until(entries: Sequence[Entry], due: Occurrence) -> datetime | None:
-    """Its end, or the start of the next entry with another target. None if there is neither."""
+    """Returns the entry's end, or the start of the next entry with another target, or else None."""
     if due.entry.end is not None:
         return due.ends
     others = [entry for entry in entries if entry.target != due.entry.target]
@@ -145,12 +145,12 @@ def end_of(entry: Entry, day: date, zone: ZoneInfo, begins: datetime) -> datetim
 
 
 def first_day(now: datetime) -> date:
-    """Early enough for an overnight entry in any time zone."""
+    """Returns a day that is early enough for an overnight entry in any time zone."""
     return now.astimezone(UTC).date() - 2 * DAY
 
 
 def last_day(now: datetime) -> date:
-    """Late enough for time zones in which it is already tomorrow."""
+    """Returns a day that is late enough for time zones in which it is already tomorrow."""
     return now.astimezone(UTC).date() + DAY
 
 

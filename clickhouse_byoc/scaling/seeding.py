@@ -15,17 +15,17 @@ from clickhouse_byoc.scaling.selection import rids
 from clickhouse_byoc.scaling.steps import Action, Reason, State, Step
 
 LAGGING = "lagging"
-"""In place of the hash of a replica, so that it differs from the wanted one."""
+"""This replaces the hash of a replica, so that it differs from the wanted one."""
 PERHAPS_THE_SEED = frozenset(
     {Reason.NOT_READY, Reason.CRASHING, Reason.TOO_SMALL, Reason.SYNC_STUCK}
 )
-"""Failures that a replica which copies may not have."""
+"""Failures that a replica might not have if it copied instead of being seeded."""
 
 
 def outdate_laggards(seen: ObservedReplicas) -> ObservedReplicas:
-    """For a read-only service that has missed much, as in a long sleep. The old replica goes on
-    fetching, and whichever is in sync first serves. It is no longer measured, so it stays outdated
-    until then."""
+    """Outdates the replicas of a read-only service that has missed much, as in a long sleep. The
+    old replica goes on fetching, and whichever is in sync first serves. It is no longer measured,
+    so it stays outdated until then."""
     if seen.op is not None and seen.op.seed_failure:
         return seen
     replicas = (
@@ -41,7 +41,7 @@ def lags(seen: ObservedReplicas, replica: ReplicaSeen) -> bool:
 
 
 def seed_failure(seen: ObservedReplicas, step: Step) -> str:
-    """Why the further replicas of an operation copy; empty if this pass shows no reason."""
+    """Returns why the further replicas of an operation copy; empty if this pass shows no reason."""
     if step.reason is Reason.SEED_DISCARDED:
         return step.message
     if not any(r.spec_hash == LAGGING for r in seen.replicas):
@@ -55,7 +55,7 @@ def open_seeds(seen: ObservedReplicas) -> list[tuple[ReplicaSeen, SeedRecord]]:
 
 
 def discard_seed(seen: ObservedReplicas, now: datetime) -> Step | None:
-    """It has had no clients. The operation goes on at once, with a replica that copies."""
+    """The replica has had no clients. The operation continues at once, with one that copies."""
     for replica, seed in open_seeds(seen):
         if why := why_discarded(seen, replica, seed, now):
             return Step(
@@ -82,13 +82,14 @@ def why_discarded(
 
 
 def doubted_too_long(seen: ObservedReplicas, seed: SeedRecord) -> bool:
-    """By the last check, so that an outage of the controller discards nothing."""
+    """Measures up to the last check, so that an outage of the controller discards nothing."""
     first, last = seed.doubted_since, seed.checked_at
     return first is not None and last is not None and last - first > seen.limits.seed_doubt
 
 
 def pack_seed(seen: ObservedReplicas, now: datetime) -> Step | None:
-    """Only once the replica has a node: it has to fetch whatever is merged after this."""
+    """Packs only once the replica has a node, because it has to fetch whatever is merged
+    afterwards."""
     waiting = rids(
         (replica for replica, _ in open_seeds(seen)),
         lambda r: r.pod is PodPhase.STARTING and r.packer is None,

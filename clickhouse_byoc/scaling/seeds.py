@@ -19,17 +19,17 @@ class Doubt:
 
     why: str
     final: bool = False
-    """Waiting cannot remove it."""
+    """Waiting cannot resolve the doubt."""
 
 
 @dataclass(frozen=True, kw_only=True)
 class SeedRecord:
-    """Stored on the replica, so that a restarted controller continues with it."""
+    """The record is stored on the replica, so that a restarted controller continues with it."""
 
     phase: SeedPhase
     source: str = ""
     doubt: Doubt | None = None
-    """Of the last check, or why the replica copies."""
+    """The doubt from the last check, or why the replica copies."""
     doubted_since: datetime | None = None
     checked_at: datetime | None = None
 

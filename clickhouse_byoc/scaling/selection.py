@@ -41,8 +41,8 @@ def stale_replicas(seen: ObservedReplicas) -> list[ReplicaSeen]:
 
 
 def able_to_wait(seen: ObservedReplicas) -> list[ReplicaSeen]:
-    """Outdated replicas that still have all clients. None if they are too few or one is down: then
-    the service needs new replicas."""
+    """Returns the outdated replicas that still have all clients. There are none if they are too few
+    or one is down: then the service needs new replicas."""
     old = [r for r in stale_replicas(seen) if r.admitted_at]
     healthy = len(old) >= min(seen.wanted.replicas, MIN_REDUNDANT) and all(r.up for r in old)
     return old if healthy and all(r.fresh for r in matching_replicas(seen)) else []

@@ -30,7 +30,7 @@ def readmit(seen: ObservedReplicas, now: datetime) -> Step | None:
 
 
 def serve_best(seen: ObservedReplicas, now: datetime) -> Step | None:
-    """While no replica answers clients, the best one that has the data does."""
+    """While no replica answers clients, routes them to the best one that has the data."""
     able = [r for r in seen.replicas if r.usable and not may_be_empty(seen, r)]
     if capacity(seen) or not able:
         return None
@@ -97,7 +97,7 @@ def is_reviewed(seen: ObservedReplicas, replica: ReplicaSeen, now: datetime) -> 
 
 
 def why_unfit(seen: ObservedReplicas, replica: ReplicaSeen) -> str:
-    """Why a serving replica should lose its clients; empty if it should keep them."""
+    """Returns why a serving replica should lose its clients; empty if it should keep them."""
     best = best_serving(seen) if replica.serving and replica.staying else None
     why = handicap(replica, best) if best else ""
     return why if why and replica not in surplus(seen) else ""
@@ -116,7 +116,7 @@ def rank(replica: ReplicaSeen) -> tuple[int, ...]:
 
 
 def handicap(replica: ReplicaSeen, rival: ReplicaSeen) -> str:
-    """In what a replica is clearly worse than one that responds; empty if it is not."""
+    """Describes how a replica is clearly worse than a rival that responds; empty if it is not."""
     own, other = replica.probe, probe_of(rival)
     if replica.pod is not PodPhase.READY or own is None:
         return "does not respond"
@@ -132,7 +132,7 @@ def handicap(replica: ReplicaSeen, rival: ReplicaSeen) -> str:
 
 
 def may_return(seen: ObservedReplicas, replica: ReplicaSeen) -> bool:
-    """Whether it is in sync, or at least as good as the best replica that serves."""
+    """Checks whether the replica is in sync, or at least as good as the best one that serves."""
     if replica.serving or replica.fresh or not (replica.staying and replica.usable):
         return False
     if seen.synced(replica):
@@ -155,7 +155,7 @@ def has_all_tables(replica: ReplicaSeen) -> bool:
 
 
 def may_be_empty(seen: ObservedReplicas, replica: ReplicaSeen) -> bool:
-    """It lacks parts, and no measurement has shown that it has any."""
+    """Checks whether the replica lacks parts, and no measurement has shown that it has any."""
     progress = replica.progress
     has_parts = progress is not None and progress.last.own.parts > 0
     return probe_of(replica).late_parts > 0 and not has_parts and not seen.synced(replica)

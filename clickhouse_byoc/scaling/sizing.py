@@ -164,7 +164,7 @@ class Edges:
 
 
 def edges(policy: Policy, *, units: int, replicas: int) -> Edges:
-    """Rounded inwards to whole millicores."""
+    """Rounds inwards to whole millicores."""
     whole = units * UNIT_MILLICORES
     if policy is Policy.CLASSIC:
         threshold = classic_threshold(replicas * units)

@@ -17,7 +17,7 @@ ZERO = timedelta(0)
 MAX_QUICK_CHANGE = timedelta(minutes=15)
 """A change that takes no longer is never held back."""
 MAX_QUICK_SHRINK = timedelta(hours=1)
-"""The same for scaling down, for which every policy has already seen a quiet hour or more."""
+"""This is the limit for scaling down, where every policy has already seen a quiet hour or more."""
 RECENT = horizontal.CADENCE
 """Length of the window that shows whether a service is busy now."""
 CRASHES_TO_GROW = 3
@@ -31,7 +31,7 @@ NOT_QUIET = frozenset(
 
 @dataclass(frozen=True, kw_only=True)
 class Demand:
-    """For how long one size has been too small or too large. It changes when a period begins or
+    """Tracks how long one size has been too small or too large. It changes when a period begins or
     ends, not with every minute."""
 
     units: int = 0
@@ -46,7 +46,7 @@ class Demand:
     quiet_since: datetime | None = None
 
     def busy_for(self, now: datetime) -> timedelta:
-        """Without the time for which a peak that is over stays in the recent window."""
+        """Excludes the time for which a peak that is over stays in the recent window."""
         ongoing = now - self.busy_since - RECENT if self.busy_since else ZERO
         return self.busy_before + max(ongoing, ZERO)
 
@@ -125,7 +125,7 @@ def decide_count(
 
 
 def demand_at(demand: Demand, units: int, replicas: int) -> Demand:
-    """What was too much for one size says nothing about the next."""
+    """Resets on a new size: what was too much for one size says nothing about the next."""
     same = (demand.units, demand.replicas) == (units, replicas)
     return demand if same else Demand(units=units, replicas=replicas)
 

@@ -208,12 +208,12 @@ class Operation:
     message: str = ""
     failures: int = 0
     costly_failures: int = 0
-    """Those of them that threw away a copy of the data."""
+    """Failures that threw away a copy of the data."""
     retry_at: datetime | None = None
     renews: bool = False
-    """It replaces replicas that only a new release has outdated."""
+    """The operation replaces replicas that only a new release has outdated."""
     seed_failure: str = ""
-    """Why a seeded replica was discarded. Its further replicas copy."""
+    """Why a seeded replica was discarded. Further replicas of the operation copy."""
 
     def aims_at(self, wanted: WantedReplicas) -> bool:
         return (self.target_hash, self.target_replicas) == (wanted.spec_hash, wanted.replicas)

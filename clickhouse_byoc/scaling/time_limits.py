@@ -45,7 +45,7 @@ class Limits:
     share_again: timedelta = timedelta(minutes=10)
     """Interval between attempts to share a database."""
     share_soon: timedelta = timedelta(seconds=10)
-    """The same, if no user has to act."""
+    """The shorter interval that applies if no user has to act."""
     first_backoff: timedelta = timedelta(minutes=5)
     longest_backoff: timedelta = timedelta(minutes=60)
     look_again: timedelta = timedelta(seconds=30)
