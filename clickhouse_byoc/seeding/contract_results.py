@@ -13,25 +13,25 @@ from clickhouse_byoc.contract.moments import moment_from, moment_text
 RESULTS = "seeding-contract"
 """A ConfigMap in the system namespace, with one entry for each pair of versions."""
 TESTED_RELEASES = frozenset({((26, 9), (26, 9))})
-"""Of the source and of the new replica. Add a pair once it has passed
+"""Each pair has the releases of the source and of the new replica. Add a pair once it has passed
 tests/local/clickhouse/test_seeding.py."""
 
 
 @dataclass(frozen=True, kw_only=True)
 class Pair:
-    """What is known of both replicas before the new one starts."""
+    """The versions of both replicas, as far as they are known before the new one starts."""
 
     source: str
-    """The version that its server reports."""
+    """The version that the source's server reports."""
     target: str
-    """The same if the new replica has the same image, otherwise the tag of its image."""
+    """The source's version if the new replica has the same image, otherwise its image's tag."""
 
     def __str__(self) -> str:
         return f"from version {self.source} to {self.target or 'an image without a tag'}"
 
     @property
     def releases(self) -> tuple[tuple[int, ...], tuple[int, ...]] | None:
-        """None for a tag such as `latest`, which can be another release tomorrow."""
+        """Returns None for a tag such as `latest`, which can be another release tomorrow."""
         source, target = (release_of(f"server:{each}") for each in (self.source, self.target))
         return (source, target) if source and target else None
 
@@ -55,12 +55,12 @@ class Result:
 
 
 Results = Mapping[Pair, Result | None]
-"""None for an entry that is damaged."""
+"""A damaged entry has the value None."""
 
 
 def why_untested(pair: Pair, results: Results) -> str:
-    """Empty if the pair may be seeded. Its own result counts, or else those of the same releases,
-    of which one that is not a pass outweighs all others."""
+    """Returns an empty string if the pair may be seeded. Its own result counts, or else the results
+    of the same releases, where one that is not a pass outweighs all others."""
     if pair.releases is None:
         return f"seeding cannot be tested {pair}: the image's tag must be a version"
     related = {each: results[each] for each in results if each.releases == pair.releases}

@@ -25,7 +25,7 @@ class Bucket(Protocol):
     """Small objects in the data bucket, by complete key. Threads may share it."""
 
     def read(self, key: str) -> bytes | None:
-        """None if the object does not exist."""
+        """Returns None if the object does not exist."""
         ...
 
     def write(self, key: str, content: bytes) -> None: ...
@@ -34,10 +34,10 @@ class Bucket(Protocol):
 @dataclass(frozen=True, kw_only=True)
 class Seed:
     rid: str
-    """The new replica."""
+    """ID of the new replica."""
     source: str
     prefix: str
-    """Of the warehouse in the bucket."""
+    """The warehouse's prefix in the bucket."""
     encrypted: bool
 
     @property
@@ -45,7 +45,7 @@ class Seed:
         return f"{self.prefix}/replicas/"
 
     def key(self, name: str) -> str:
-        """Among the new replica's objects, so that it is collected when nothing refers to it."""
+        """The key is among the new replica's objects, so it is collected once unreferenced."""
         return f"{self.replicas_prefix}{self.rid}/seed/{name}"
 
     @property
@@ -71,10 +71,10 @@ class Header:
 @dataclass(frozen=True, kw_only=True)
 class PackedPart:
     table: str
-    """Its UUID."""
+    """The table's UUID."""
     name: str
     files: Mapping[str, Pointer]
-    """By path inside the part."""
+    """Pointers by their path inside the part."""
 
 
 def write_manifest(header: Header, parts: Iterable[PackedPart]) -> bytes:

@@ -1,4 +1,4 @@
-"""On the volume of a source: protects the objects of its parts, and lists them in a manifest.
+"""Protects the objects of the parts on a source's volume, and lists them in a manifest.
 
 A server deletes an object when it removes a pointer whose count of links is 0. With a count above
 the real number of links, it never does. FREEZE would raise the counts too, but it copies each
@@ -35,7 +35,7 @@ from clickhouse_byoc.seeding.pointers import (
 from clickhouse_byoc.seeding.volume import ARCHIVE, VERSION_FILE, Volume
 
 PARTS_AT_ONCE = 10
-"""As many connections as the clouds' clients keep."""
+"""This equals the number of connections that the clouds' clients keep."""
 MAX_READS, READ_PAUSE = 20, timedelta(milliseconds=50)
 """The running server rewrites a pointer in place when it adds or removes a link."""
 
@@ -55,7 +55,7 @@ class Source(Protocol):
 
 
 def pack(seed: Seed, volume: Volume, bucket: Bucket, source: Source) -> None:
-    """Can be repeated after a crash at any point. A manifest is never replaced."""
+    """This can be repeated after a crash at any point. A manifest is never replaced."""
     if bucket.read(seed.manifest_key) is not None:
         return
     header = source.header()
@@ -72,7 +72,7 @@ def pack(seed: Seed, volume: Volume, bucket: Bucket, source: Source) -> None:
 def in_threads(
     work: Callable[[Path], PackedPart | None], folders: Sequence[Path]
 ) -> Iterator[PackedPart | None]:
-    """In batches, so that only few results are in memory."""
+    """Works in batches, so that only a few results are in memory."""
     waiting = iter(folders)
     with ThreadPoolExecutor(PARTS_AT_ONCE) as threads:
         while batch := list(islice(waiting, 4 * PARTS_AT_ONCE)):
@@ -100,13 +100,13 @@ def raise_count(file: Path) -> None:
 
 
 def is_protected(pointer: Pointer, status: os.stat_result) -> bool:
-    """With two spare links, because the server counts a link before it creates it."""
+    """Requires two spare links, because the server counts a link before it creates it."""
     return pointer.links > status.st_nlink
 
 
 def pack_part(seed: Seed, folder: Path, volume: Volume, bucket: Bucket) -> PackedPart | None:
-    """None if the source has removed the part, or has overwritten a count. The new replica fetches
-    what it lacks. A server renames the folder before it removes any file."""
+    """Returns None if the source has removed the part, or has overwritten a count. The new replica
+    fetches what it lacks. A server renames the folder before it removes any file."""
     table, name = folder.parent.name, folder.name
     try:
         paths = shared_files(folder)

@@ -17,7 +17,7 @@ LAYOUT = re.compile(
     rb"(?P<count>\d+)\t(?P<size>\d+)\n(?P<objects>(?:\d+\t[^\\\t\n]+\n)*)"
     rb"(?P<links>\d+)\n(?P<read_only>[01])\n(?P<inline>[^\n]*)\n"
 )
-"""After the line with the version. A key with an escaped character does not match."""
+"""Matches what follows the version line. A key with an escaped character does not match."""
 
 
 class PointerError(ValueError):
@@ -27,14 +27,14 @@ class PointerError(ValueError):
 @dataclass(frozen=True, kw_only=True, slots=True)
 class StoredObject:
     key: str
-    """From the root of the bucket, or from the prefix of the disk: see `StorageType`."""
+    """The key is relative to the bucket's root or to the disk's prefix: see `StorageType`."""
     size_bytes: int
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)
 class Pointer:
     objects: tuple[StoredObject, ...]
-    """Empty for an empty file."""
+    """An empty file has no objects."""
     links: int = 0
     """Hard links to the file, besides the first."""
     read_only: bool = False
@@ -74,7 +74,7 @@ def render_pointer(pointer: Pointer) -> bytes:
 
 
 def links_offset(pointer: Pointer) -> int:
-    """Where the count of links begins in the file."""
+    """Returns the offset of the count of links in the file."""
     lines = render_pointer(pointer).split(b"\n")
     return sum(len(line) + 1 for line in lines[: 2 + len(pointer.objects)])
 

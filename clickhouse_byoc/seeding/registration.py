@@ -24,7 +24,7 @@ DICTIONARY = re.compile(rb"(?:CREATE|ATTACH) DICTIONARY _ UUID ")
 
 @dataclass(frozen=True, kw_only=True)
 class SourceTable:
-    """What Keeper has about one table of the source."""
+    """Keeper's record of one table of the source."""
 
     keeper_path: str
     structure: Mapping[str, bytes]
@@ -34,17 +34,17 @@ class SourceTable:
 
 @dataclass(frozen=True, kw_only=True)
 class Schema:
-    """One database and its tables at one moment."""
+    """A consistent snapshot of one database and its tables."""
 
     database: Database
     definitions: Mapping[str, bytes]
-    """By escaped name."""
+    """Definitions by escaped name."""
     tables: Mapping[str, SourceTable]
-    """By UUID."""
+    """Tables by UUID."""
 
 
 def seeded_table(definition: bytes, shared: Collection[str]) -> str | None:
-    """The UUID, if the table was shared and each replica has its own name in it."""
+    """Returns the UUID if the table was shared and each replica has its own name in it."""
     found = TABLE.match(definition)
     uuid = found[1].decode() if found and OWN_REPLICA.search(definition) else None
     return uuid if uuid in shared else None
@@ -72,7 +72,7 @@ def replica_path(keeper_path: str, rid: str) -> str:
 
 
 def lost_replica(table: SourceTable, rid: str) -> dict[str, bytes]:
-    """Its nodes without those of parts, parents first."""
+    """Returns the nodes of a lost replica, parents first, without the nodes of parts."""
     path = replica_path(table.keeper_path, rid)
     nodes = {"is_lost": b"1", **table.structure, **dict.fromkeys(EMPTY_NODES, b"")}
     return {path: b""} | {f"{path}/{name}": data for name, data in nodes.items()}

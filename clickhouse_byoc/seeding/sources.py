@@ -1,4 +1,4 @@
-"""Whether a new replica is seeded, and from which replica."""
+"""Decides whether a new replica is seeded, and from which replica."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -18,12 +18,12 @@ class Candidate:
     read_only: bool
     image: str
     version: str
-    """As its server reports it."""
+    """The version that the replica's server reports."""
     in_sync: bool
 
 
 def why_not_seeded(warehouse: Warehouse, pair: Pair, results: Results) -> str:
-    """Empty if a new replica is seeded, given a source that is in sync."""
+    """Returns an empty string if a new replica is seeded, given a source that is in sync."""
     if not warehouse.seeding:
         return "seeding is off"
     if not uses_bucket(warehouse) or PROFILES[warehouse.profile].capabilities.shared_bytes:
@@ -34,7 +34,7 @@ def why_not_seeded(warehouse: Warehouse, pair: Pair, results: Results) -> str:
 
 
 def pair_of(version: str, image: str, new_image: str) -> Pair:
-    """For a source with this version and image. A tag only claims a version, but a source with the
+    """`version` and `image` are the source's. A tag only claims a version, but a source with the
     same image knows it. A tag such as `latest` may have moved since the source started."""
     is_known = image == new_image and release_of(image) is not None
     return Pair(source=version, target=version if is_known else tag_of(new_image))
@@ -47,8 +47,8 @@ def plan_seed(
     failure: str,
     results: Results,
 ) -> SeedRecord | None:
-    """None for the first replicas of a warehouse, which have nothing to copy. `failure` is that of
-    an earlier seed of the same operation."""
+    """Returns None for the first replicas of a warehouse, which have nothing to copy. `failure` is
+    that of an earlier seed of the same operation."""
     if not candidates:
         return None
     if failure:
@@ -64,7 +64,7 @@ def plan_seed(
     able = [each for each in in_sync if not obstacles[each]]
     if not able:
         return copies(obstacles[in_sync[0]])
-    # Always the same one, so that the replicas of a warehouse come to share one copy.
+    # Always choose the same source, so that a warehouse's replicas come to share one copy.
     source = min(able, key=lambda each: each.rid)
     return SeedRecord(phase=SeedPhase.OPEN, source=source.rid)
 

@@ -9,7 +9,7 @@ from clickhouse_byoc.warehouses.server.storage_profiles import OBJECTS, POLICY
 from clickhouse_byoc.warehouses.server.write_check import write_to_disk
 
 SAMPLED_ROWS = 8192
-"""One granule by default, so that a sample costs the same in a part of any size."""
+"""This is one granule by default, so that a sample costs the same in a part of any size."""
 REPLICATED = "database IN (SELECT name FROM system.databases WHERE engine = 'Replicated')"
 
 DATABASES = """
@@ -51,7 +51,7 @@ WHERE {REPLICATED} AND type = 'ALTER_METADATA' LIMIT 1
 
 
 def register_database(name: str) -> str:
-    """Fails for a database that is registered."""
+    """The statement fails for a database that is already registered."""
     return f"SYSTEM RESTORE DATABASE REPLICA {identifier(name)}"
 
 
@@ -63,7 +63,7 @@ def comments(database: str, table: str) -> str:
 
 
 def set_comments(database: str, table: str, by_column: Mapping[str, str]) -> str:
-    """Runs on all replicas."""
+    """The statement runs on all replicas."""
     commands = (
         f"COMMENT COLUMN IF EXISTS {identifier(name)} {literal(text)}"
         for name, text in by_column.items()
@@ -72,7 +72,7 @@ def set_comments(database: str, table: str, by_column: Mapping[str, str]) -> str
 
 
 def stable_columns(database: str, table: str, part: str) -> str:
-    """Without those that the part lacks and a default such as now() fills in for each query."""
+    """Omits columns that the part lacks and that a default such as now() fills in per query."""
     here = f"database = {literal(database)} AND table = {literal(table)}"
     stored = f"SELECT column FROM system.parts_columns WHERE {here} AND name = {literal(part)}"
     return (
@@ -82,8 +82,9 @@ def stable_columns(database: str, table: str, part: str) -> str:
 
 
 def checksum(database: str, table: str, part: str, columns: Sequence[str]) -> str:
-    """Of text, because a hash of the values is NULL if one of them is, and fails for some types.
-    Lightweight updates are parts of their own, which arrive at different moments."""
+    """Hashes text, because a hash of the values is NULL if one of them is, and fails for some
+    types. Lightweight updates are ignored: they are parts of their own, which arrive at different
+    times."""
     row = f"toString(tuple({', '.join(map(identifier, columns))}))"
     return (
         f"SELECT count() AS byoc_rows, toString(sum(cityHash64({row}))) AS byoc_checksum"

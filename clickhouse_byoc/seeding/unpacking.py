@@ -1,4 +1,4 @@
-"""On the empty volume of a new replica: writes the pointers and definitions of a seed."""
+"""Writes the pointers and definitions of a seed to the empty volume of a new replica."""
 
 import shutil
 from collections.abc import Mapping, Sequence
@@ -24,14 +24,14 @@ STARTED, FINISHED = "seed-started", "seed-finished"
 
 
 class Registry(Protocol):
-    """Keeper."""
+    """The reads and writes in Keeper that unpacking needs."""
 
     def schemas(self, header: Header) -> Sequence[Schema]:
-        """Of the databases that still exist."""
+        """Returns the schemas of the databases that still exist."""
         ...
 
     def register(self, table: SourceTable, rid: str) -> None:
-        """As lost, with exactly these parts. Refuses a replica whose server has run."""
+        """Registers the replica as lost, with exactly these parts. Fails if its server has run."""
         ...
 
 
@@ -76,7 +76,7 @@ def begin(volume: Volume) -> None:
 def write_parts(
     manifest: bytes, tables: Mapping[str, SourceTable], volume: Volume
 ) -> dict[str, dict[str, bytes]]:
-    """Only parts that the source still has. Returns their checksums by table and name."""
+    """Writes only parts that the source still has. Returns their checksums by table and name."""
     written: dict[str, dict[str, bytes]] = {uuid: {} for uuid in tables}
     for part in read_parts(manifest):
         if part.table in tables and (checksums := tables[part.table].parts.get(part.name)):

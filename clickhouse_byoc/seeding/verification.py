@@ -1,4 +1,4 @@
-"""Whether a seeded replica agrees with its source, which keeps changing meanwhile.
+"""Checks whether a seeded replica agrees with its source, which keeps changing meanwhile.
 
 Seeding decides only what the replica has when its server starts. Later parts reach it like those of
 any replica, so they may be on their way.
@@ -19,7 +19,7 @@ MAX_SAMPLES = 16
 class ActivePart:
     rows: int
     written_at: int
-    """In seconds since 1970."""
+    """Time in seconds since 1970."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -27,7 +27,7 @@ class Table:
     database: str
     name: str
     definition: str
-    """Its hash."""
+    """Hash of the table's definition."""
     parts: Mapping[str, ActivePart] = field(default_factory=dict)
 
     def __str__(self) -> str:
@@ -35,7 +35,7 @@ class Table:
 
 
 Tables = Mapping[str, Table]
-"""By UUID."""
+"""Tables by UUID."""
 
 
 def compare(own: Tables, source: Tables, started_at: int) -> Doubt | None:
@@ -66,7 +66,7 @@ def table_doubts(own: Table | None, source: Table, started_at: int) -> Iterator[
 
 
 def early_parts(table: Table, started_at: int) -> list[str]:
-    """Without empty ones, which each replica removes in its own time."""
+    """Omits empty parts, which each replica removes in its own time."""
     return [
         name for name, part in table.parts.items() if part.rows and part.written_at <= started_at
     ]

@@ -8,9 +8,9 @@ from dataclasses import dataclass
 from pathlib import Path
 
 VERSION_FILE = "metadata_version.txt"
-"""Which ALTERs a part has seen. Without it, a renamed column reads as empty."""
+"""This file records which ALTERs a part has seen. Without it, a renamed column reads as empty."""
 ARCHIVE = "data.packed"
-"""In a packed part. It contains the other files, also that one."""
+"""In a packed part, this file contains all others, including VERSION_FILE."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -18,7 +18,7 @@ class Volume:
     root: Path
     encrypted: bool
     key_root: str = ""
-    """What its pointers omit at the start of each key."""
+    """The start of each key, which the volume's pointers omit."""
 
     @property
     def disk(self) -> Path:
@@ -60,5 +60,5 @@ def store_path(uuid: str) -> Path:
 
 
 def file_name(name: str) -> str:
-    """As the server escapes names."""
+    """Escapes a name as the server does."""
     return re.sub(rb"\W", lambda found: b"%%%02X" % found[0][0], name.encode()).decode()
