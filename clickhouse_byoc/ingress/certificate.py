@@ -19,7 +19,6 @@ class Certificate:
 
 
 def read_certificate(folder: Path) -> Certificate | None:
-    """None while there is none."""
     try:
         chain, key = ((folder / name).read_text() for name in ("tls.crt", "tls.key"))
     except FileNotFoundError:

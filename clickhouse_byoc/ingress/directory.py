@@ -16,7 +16,7 @@ class Replica:
     client_service: str
     warehouse: str
     serving: bool
-    """It is admitted and ready, so it gets clients."""
+    """The replica is admitted and ready, so it gets clients."""
     read_only: bool = False
 
 

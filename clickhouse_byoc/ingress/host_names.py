@@ -23,7 +23,7 @@ class HostNames:
 
     @property
     def wildcards(self) -> tuple[str, ...]:
-        """What the certificate is used for."""
+        """Returns the wildcard names for which the certificate is used."""
         below = [pattern.partition(".")[2] for pattern in (*self.patterns, *self.fixed)]
         return tuple(f"*.{domain}" for domain in dict.fromkeys(below))
 

@@ -20,7 +20,7 @@ GENERATOR = bytes.fromhex(
     "046b17d1f2e12c4247f8bce6e563a440f277037d812deb33a0f4a13945d898c296"
     "4fe342e2fe1a7f9b8ee7eb4a7c0f9e162bce33576b315ececbb6406837bf51f5"
 )
-"""Of the curve P-256: the public key of the private key 1."""
+"""The generator of the curve P-256, which is the public key of the private key 1."""
 MAX_SHORT_LENGTH = 127
 
 
@@ -36,7 +36,7 @@ def write_placeholder(files: IngressFiles) -> None:
 
 
 def der(tag: int, *parts: bytes) -> bytes:
-    """Of up to 255 bytes."""
+    """Encodes a value of up to 255 bytes."""
     value = b"".join(parts)
     length = [len(value)] if len(value) <= MAX_SHORT_LENGTH else [0x81, len(value)]
     return bytes([tag, *length]) + value

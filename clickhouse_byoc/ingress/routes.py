@@ -32,8 +32,8 @@ class RoutedService:
 
 
 def routed_service(document: ReadOnlyDocument) -> RoutedService | None:
-    """From a Service object of ours. A service gets no new clients while it is being deleted, or
-    while its allow-list cannot be read."""
+    """Parses one of our Service objects. A service gets no new clients while it is being deleted,
+    or while its allow-list cannot be read."""
     service = next(iter(parse_readable(outline_from, [document])), None)
     if service is None or service.deleting:
         return None
@@ -49,7 +49,7 @@ def routed_service(document: ReadOnlyDocument) -> RoutedService | None:
 
 
 def running_replica(pod: ReadOnlyDocument) -> Replica | None:
-    """From a server pod. None while it has no address, and after its server has ended for good."""
+    """Returns None while the server pod has no address, and after its server has ended for good."""
     meta, status = pod["metadata"], pod.get("status") or {}
     if not status.get("podIP") or status.get("phase") in ("Failed", "Succeeded"):
         return None
@@ -80,7 +80,7 @@ def address_prefixes(cidr: str) -> Iterator[str]:
 def tables(
     services: Iterable[RoutedService], addresses: Mapping[str, str], names: HostNames
 ) -> Tables:
-    """Only services that have an address: the others cannot be reached yet.
+    """Includes only services that have an address: the others cannot be reached yet.
 
     A service's own name wins over a name that is derived from another one: `x-private` is a
     service, and also the private name of `x`.

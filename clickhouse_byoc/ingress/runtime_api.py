@@ -50,7 +50,7 @@ class RuntimeApi:
             raise RefusedError(f"`{command.partition(' <<')[0]}` failed: {answer}")
 
     def state(self) -> dict[str, str]:
-        """What the proxy was given since it started."""
+        """Returns what the proxy was given since it started."""
         shown = self.ask(f"show map {self.files.table(Table.STATE)}")
         rows = [line.split(maxsplit=2) for line in shown.splitlines()]
         return {row[1]: row[2] for row in rows if len(row) == len(("id", "key", "value"))}
@@ -61,7 +61,7 @@ class RuntimeApi:
         self.execute(f"{'set' if known else 'add'} map {table} {key} {value}")
 
     def replace_table(self, table: Table, rows: Mapping[str, str]) -> None:
-        """In one step: no connection sees a half-filled table."""
+        """Replaces the table atomically, so that no connection sees it half filled."""
         file = self.files.table(table)
         answer = self.ask(f"prepare map {file}")
         version = re.search(r"New version created: (\d+)", answer)
@@ -72,8 +72,8 @@ class RuntimeApi:
         self.execute(f"commit map @{version[1]} {file}")
 
     def use_certificate(self, pem: str, names: tuple[str, ...]) -> None:
-        """For connections to `names`, whatever names the certificate itself has: a client that
-        checks it gets the clearer error."""
+        """Uses the certificate for connections to `names`, whatever names it has itself: a client
+        that checks it gets the clearer error."""
         file = self.files.certificate
         if "Status:" not in self.shown_certificate():
             self.execute(f"new ssl cert {file}", "New empty certificate store")

@@ -82,7 +82,6 @@ class Services:
 
     @property
     def is_synced(self) -> bool:
-        """Whether everything has been listed once."""
         return all(informer.synced.is_set() for informer in self.informers)
 
     @property
@@ -130,7 +129,7 @@ class Services:
 
 
 def change_entry(entries: dict[str, T], name: str, value: T | None) -> bool:
-    """Without a value, the entry is removed. Returns whether this made a difference."""
+    """Removes the entry if `value` is None. Returns whether anything changed."""
     if entries.get(name) == value:
         return False
     if value is None:

@@ -57,7 +57,7 @@ class Updater:
             self.wanted = self.compute()
         try:
             state = self.proxy.state()
-            # First, because the proxy is ready as soon as it has the tables.
+            # The certificate comes first, because the proxy is ready once it has the tables.
             self.update_certificate(state)
             self.update_tables(state)
         except ProxyError as error:
@@ -87,7 +87,7 @@ class Updater:
         log.info("services updated", services=len(found[Table.ADDRESSES]))
 
     def update_certificate(self, state: dict[str, str]) -> None:
-        """If it is unusable, the previous one stays in use."""
+        """If the new certificate is unusable, the previous one stays in use."""
         certificate = read_certificate(self.certificates)
         if certificate is None or certificate.digest == self.unusable:
             return
@@ -107,5 +107,5 @@ class Updater:
         self.metrics.certificate_expires.set(expiry(self.proxy.shown_certificate()) or 0)
 
     def problem(self) -> str | None:
-        """Only what a restart of this program fixes."""
+        """Reports only problems that a restart of this program fixes."""
         return None if self.services.alive else "changes of services are no longer received"

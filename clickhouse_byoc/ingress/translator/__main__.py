@@ -26,7 +26,7 @@ def main() -> None:
 
 
 async def run(address: str) -> None:
-    """After SIGTERM, it serves for as long as the proxy still sends statements."""
+    """Keeps serving after SIGTERM for as long as the proxy still sends statements."""
     stopping = asyncio.Event()
     for number in (signal.SIGTERM, signal.SIGINT):
         asyncio.get_running_loop().add_signal_handler(number, stopping.set)

@@ -22,13 +22,13 @@ WHERE (database, table, reason) = ({}, {}, '') AND max_block_number IS NOT NULL
 GROUP BY partition_id
 """
 Versions = Mapping[tuple[Table, str], int]
-"""For each detached partition, the block number of its last insert or mutation."""
+"""Maps each detached partition to the block number of its last insert or mutation."""
 
 
 async def check_current(
     client: Client, directory: Directory, tables: Sequence[Table], own: Versions
 ) -> None:
-    """Before the statement. Raises StatementError."""
+    """Raises StatementError before the statement if another replica has newer detached data."""
     for other in writers(client, directory) if own else ():
         theirs = await detached_versions(client, other.address, tables)
         if newer := {key[1] for key, version in own.items() if theirs.get(key, -1) > version}:
@@ -38,7 +38,8 @@ async def check_current(
 async def check_attached(
     client: Client, directory: Directory, tables: Sequence[Table], before: Versions
 ) -> None:
-    """After the statement. `before` is what its replica had detached. Raises StatementError."""
+    """Runs after the statement, and raises StatementError if it attached nothing while another
+    replica has other detached partitions. `before` is what the client's replica had detached."""
     if before != await detached_versions(client, client.address, tables):
         return
     for other in writers(client, directory):
@@ -48,7 +49,7 @@ async def check_attached(
 
 
 async def detached_versions(client: Client, address: str, tables: Sequence[Table]) -> Versions:
-    """None if the user may not see them."""
+    """Omits tables whose detached parts the user may not see."""
     found = {}
     for table in tables:
         query = DETACHED.format(literal(table.database), literal(table.name))

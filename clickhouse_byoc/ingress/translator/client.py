@@ -39,7 +39,7 @@ class Answer:
     status: int
     headers: httpx.Headers
     body: bytes
-    """As the server sent it, possibly compressed."""
+    """The body as the server sent it, possibly compressed."""
 
     @property
     def ok(self) -> bool:
@@ -70,7 +70,7 @@ class StatementError(Exception):
 
 
 def refusal(code: str, message: str, status: int = httpx.codes.BAD_REQUEST) -> StatementError:
-    """In the format of the server's errors, which clients parse."""
+    """Builds an error in the server's format, which clients parse."""
     headers = httpx.Headers({EXCEPTION_CODE: code, "Content-Type": "text/plain; charset=UTF-8"})
     body = f"Code: {code}. DB::Exception: {message}\n".encode()
     return StatementError(Answer(status=status, headers=headers, body=body))
@@ -80,7 +80,7 @@ def refusal(code: str, message: str, status: int = httpx.codes.BAD_REQUEST) -> S
 class Client:
     transport: httpx.AsyncBaseTransport
     address: str
-    """Of the client's replica. While the service sleeps, it is that of the service."""
+    """Address of the client's replica, or of the service while it sleeps."""
     headers: Pairs
     """Names are in lower case."""
     parameters: Pairs
@@ -94,21 +94,21 @@ class Client:
         return [pair for pair in self.parameters if pair[0].startswith(b"param_")]
 
     def uncompressed(self, settings: Mapping[str, str]) -> Client:
-        """With these settings, for a statement whose errors the translator has to read."""
+        """Adds these settings, for a statement whose errors the translator has to read."""
         chosen = {name.encode(): value.encode() for name, value in settings.items()}
         kept = [pair for pair in self.parameters if pair[0] not in (*COMPRESSION, *chosen)]
         headers = [pair for pair in self.headers if pair[0] not in COMPRESSION]
         return replace(self, headers=headers, parameters=[*kept, *chosen.items()])
 
     def on_replica(self, address: str, database: str) -> Client:
-        """The same user and settings, outside of the session."""
+        """Returns a client with the same user and settings, outside of the session."""
         plain = self.uncompressed({"database": database})
         kept = [p for p in plain.parameters if not p[0].startswith((b"session_", b"query_id"))]
         headers = [pair for pair in plain.headers if pair[0] not in SESSION_HEADERS]
         return replace(plain, address=address, headers=headers, parameters=[*kept, helper_id()])
 
     async def run(self, form: Form) -> Answer:
-        """The client's own statement, with all its headers and parameters."""
+        """Runs the client's own statement, with all its headers and parameters."""
         chosen = {name.encode(): value.encode() for name, value in form.settings.items()}
         chosen[b"wait_end_of_query"] = b"1"  # so that the status and the headers show each error
         parameters = [pair for pair in self.parameters if pair[0] not in chosen] + [*chosen.items()]
@@ -121,7 +121,7 @@ class Client:
         return answer
 
     async def rows(self, query: bytes) -> list[dict[str, Any]]:
-        """Our query in the client's session, with its query parameters."""
+        """Runs our query in the client's session, with its query parameters."""
         headers = filter_pairs(self.headers, LOGIN_HEADERS + SESSION_HEADERS)
         parameters = filter_pairs(self.parameters, LOGIN_PARAMETERS + SESSION_PARAMETERS)
         parameters += self.query_parameters
@@ -133,7 +133,7 @@ class Client:
         return [json.loads(line) for line in answer.text.split("\n") if line]
 
     async def ask(self, address: str, query: str, settings: Mapping[str, int]) -> Answer:
-        """Our query on any replica, outside of the client's session."""
+        """Runs our query on any replica, outside of the client's session."""
         parameters = [
             *filter_pairs(self.parameters, LOGIN_PARAMETERS),
             *self.query_parameters,

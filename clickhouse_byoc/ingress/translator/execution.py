@@ -124,7 +124,7 @@ async def run_step(client: Client, directory: Directory, form: Form) -> Reply:
 
 
 async def change_table(client: Client, directory: Directory, typed: Statement) -> Answer:
-    """Where the client wants to wait for every replica, it waits for the serving ones."""
+    """If the client asks to wait for every replica, this waits for the serving ones."""
     statement = with_local_sync(typed)
     [chosen] = await client.rows(CHOSEN_SYNC)
     lowered = [name.encode() for name, value in chosen.items() if int(value) > 1]

@@ -74,7 +74,7 @@ async def serve_http(
 
 
 def inflate_statement(body: bytes) -> bytes | None:
-    """None unless it is whole, and needs the translator. The proxy cannot see that."""
+    """Returns None unless the body is whole and needs the translator. The proxy cannot see that."""
     inflater = zlib.decompressobj(GZIP_OR_DEFLATE)
     try:
         text = inflater.decompress(body, MAX_BODY_BYTES)
@@ -108,7 +108,7 @@ def pairs(texts: list[bytes], separator: bytes) -> Pairs:
 
 
 def is_opaque(fields: dict[bytes, bytes], parameters: dict[bytes, bytes]) -> bool:
-    """Whether the body is something else than the plain rest of the statement."""
+    """Checks whether the body is something other than the plain rest of the statement."""
     is_form = fields.get(b"content-type", b"").startswith(b"multipart/")
     is_compressed = b"content-encoding" in fields or parameters.get(b"decompress") in TRUE
     return is_form or is_compressed

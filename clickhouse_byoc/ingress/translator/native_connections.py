@@ -59,7 +59,7 @@ async def serve_native(
 
 
 def destination(header: bytes) -> str:
-    """From the proxy's `PROXY TCP4 source destination ...`."""
+    """Reads the destination from the proxy's `PROXY TCP4 source destination ...` header."""
     address = ipaddress.ip_address(header.split()[3].decode())
     return str(getattr(address, "ipv4_mapped", None) or address)
 
@@ -154,7 +154,7 @@ class Connection:
         return False
 
     async def run(self, query: Query) -> Answer:
-        """In a new HTTP session each time, so that none can expire while the client is idle."""
+        """Uses a new HTTP session each time, so that none can expire while the client is idle."""
         database = [(b"database", self.database)] if self.database else []
         named = [(b"session_id", uuid.uuid4().hex.encode())]
         use = f"USE {identifier(self.database.decode(errors='replace') or 'default')}".encode()

@@ -12,7 +12,7 @@ import struct
 from dataclasses import dataclass
 
 REVISION = 54460
-"""Both sides are told that the other one speaks at most this revision."""
+"""The translator reports to each side that the other speaks at most this revision."""
 HELLO, QUERY, DATA = 0, 1, 2
 EXCEPTION, PROGRESS, END_OF_STREAM = 2, 3, 5
 WITH_QUOTA_KEY, WITH_DISPLAY_NAME, WITH_PATCH, WITH_WRITTEN_ROWS = 54060, 54372, 54401, 54420
@@ -70,7 +70,7 @@ class PacketReader:
         return await self.read_bytes(size)
 
     async def skip(self, layout: str) -> None:
-        """`s` stands for a string, `n` for a number."""
+        """In `layout`, `s` means a string and `n` a number."""
         for kind in layout:
             await (self.string() if kind == "s" else self.number())
 
@@ -86,7 +86,8 @@ class Query:
 
 
 async def read_version(packets: PacketReader) -> tuple[bytes, int]:
-    """The rest of a Hello up to its revision, with that lowered to ours; and the revision."""
+    """Reads a Hello up to its revision. Returns those bytes, with the revision lowered to ours, and
+    the revision."""
     await packets.skip("snn")
     start = packets.take()
     revision = min(await packets.number(), REVISION)

@@ -81,6 +81,6 @@ async def dictionary_sources(client: Client, statement: Statement) -> Sequence[T
 async def sync_if_allowed(
     client: Client, replica: Replica, tables: Sequence[Table]
 ) -> Answer | None:
-    """An error, unless the user only lacks the grant for syncing."""
+    """Returns the error of syncing, unless the user only lacks the grant for it."""
     problem = await sync(client, replica, tables, time.monotonic() + SYNC_TIMEOUT_S)
     return None if problem is None or problem.code == ACCESS_DENIED else problem

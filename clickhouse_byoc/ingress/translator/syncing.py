@@ -87,7 +87,7 @@ async def sync_sources(client: Client, directory: Directory, statement: Statemen
 
 
 def only_on(own: Replica, statement: Statement) -> bytes:
-    """The other replicas copy its result."""
+    """Restricts the mutation to one replica. The other replicas copy its result."""
     return with_condition(statement, LOCAL_GUARD.format(own=literal(own.name)).encode())
 
 
@@ -145,12 +145,12 @@ async def find_tables(client: Client, statement: Statement) -> tuple[Sequence[Ta
 
 
 async def is_shared(client: Client, statement: Statement) -> bool:
-    """Whether all databases that it may name are Replicated."""
+    """Checks whether all databases that the statement may name are Replicated."""
     return not await client.rows(unshared_among(names_in(statement) | parameter_names(client)))
 
 
 async def find_replica(client: Client, directory: Directory) -> Replica:
-    """The one that has just answered. The file may be a moment behind."""
+    """Finds the replica that has just answered. The directory file may be slightly behind."""
     for _ in range(40):
         if found := directory.find(client.replica):
             return found
@@ -161,7 +161,7 @@ async def find_replica(client: Client, directory: Directory) -> Replica:
 async def sync(
     client: Client, replica: Replica, tables: Sequence[Table], deadline_s: float
 ) -> Answer | None:
-    """The first error, if there is one."""
+    """Returns the first error, if there is one."""
     for table in tables:
         answer = await sync_table(client, replica.address, table, deadline_s)
         if not answer.ok:
