@@ -24,7 +24,7 @@ class Kind(Enum):
 
 
 def kind_of(statement: Statement, piece: range) -> Kind | None:
-    """None for the rest of a list, such as the second assignment of an UPDATE."""
+    """Returns None for the rest of a list, such as the second assignment of an UPDATE."""
     words = [each.word for each in statement.tokens[piece.start : piece.stop]]
     verb, subject = [*words, b""][:2]
     if len(words) < 2 or statement.text_at(piece.start + 1) in (b"=", b"."):
@@ -45,7 +45,7 @@ def kind_of(statement: Statement, piece: range) -> Kind | None:
 
 
 def split_alter(typed: Statement) -> list[bytes]:
-    """One statement for each run of commands of one kind. Empty if it needs no splitting."""
+    """Returns one statement for each run of commands of one kind, or none if no split is needed."""
     statement = typed.without_cluster()
     pieces = commands_of(statement)
     commands: list[tuple[Kind, bytes]] = []

@@ -23,10 +23,10 @@ ONE_REPLICA_ENGINES = (b"Memory", b"Lazy", b"MaterializedPostgreSQL")
 @dataclass(frozen=True, kw_only=True)
 class DatabaseStatement:
     statement: Statement
-    """Without `ON CLUSTER`."""
+    """The statement without `ON CLUSTER`."""
     verb: bytes
     name: range
-    """Its tokens. There are several in a query parameter, such as {name:Identifier}."""
+    """Tokens of the name. There are several in a query parameter, such as {name:Identifier}."""
 
     @property
     def name_text(self) -> bytes:
@@ -34,7 +34,7 @@ class DatabaseStatement:
 
     @property
     def new_name(self) -> range:
-        """In `RENAME DATABASE name TO new_name`."""
+        """Returns the tokens of `new_name` in `RENAME DATABASE name TO new_name`."""
         return range(self.name.stop + 1, self.statement.after(self.name.stop + 1))
 
     @property
@@ -76,7 +76,7 @@ def on_all_replicas(text: bytes) -> bytes:
 
 
 def with_shared_engine(statement: Statement, name_end: int) -> Statement | None:
-    """None for a database that is meant for one replica."""
+    """Returns None for a database that is meant for one replica."""
     clause = statement.engine()
     if statement.has_words(name_end, b"UUID"):
         return None

@@ -47,7 +47,8 @@ class Definition:
 
     @cached_property
     def kind(self) -> str:
-        """For example TABLE or MATERIALIZED VIEW; empty if the statement is not understood."""
+        """Returns a kind such as TABLE or MATERIALIZED VIEW; empty if the statement is not
+        understood."""
         words = [item.text for item in self.outermost]
         kind = list(takewhile(lambda word: word.isalpha() and word.isupper(), words))
         name = name_parts(words[len(kind)]) if len(kind) < len(words) else []
@@ -92,7 +93,7 @@ class Definition:
 
     @property
     def arguments(self) -> list[str | None]:
-        """Of the engine. None stands for one that is neither a name nor a string."""
+        """Returns the engine's arguments, with None for one that is neither a name nor a string."""
         group = next(iter(self.storage[3:4]), None)
         if group is None or not group.is_group:
             return []
@@ -113,7 +114,7 @@ class Definition:
 
     @property
     def schedule(self) -> list[Item]:
-        """From REFRESH to the target; empty unless this is a refreshable view."""
+        """Returns the items from REFRESH to the target; empty unless the view is refreshable."""
         if [item.text for item in self.head[:1]] != ["REFRESH"]:
             return []
         return self.head[:-2] if self.target else self.head

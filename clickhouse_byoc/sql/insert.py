@@ -21,13 +21,13 @@ OPERAND_FOLLOWS = frozenset(
 @dataclass(frozen=True, kw_only=True)
 class RowsPlace:
     start: int
-    """Directly after VALUES or the format name."""
+    """The position directly after VALUES or the format name."""
     values: bool
     """The rows are in the Values format, which ends at a semicolon."""
 
 
 def rows_place(script: bytes, start: int) -> RowsPlace | None:
-    """None for a statement that takes no rows from the client."""
+    """Returns None for a statement that takes no rows from the client."""
     parts = Parts(script, start)
     if not goes_to_table(parts):
         return None
@@ -83,7 +83,7 @@ def statement_tokens(script: bytes, start: int) -> Iterator[Token]:
 
 
 def goes_to_table(parts: Parts) -> bool:
-    """True for an INSERT, with INTO as the last word read."""
+    """Returns True for an INSERT, and leaves `parts` just after its INTO."""
     previous = next(parts, None)
     if previous is None or previous.word not in INSERTS:
         return False
@@ -106,7 +106,7 @@ NOTHING = Token(TokenKind.MARK, b"", 0)
 
 
 def ends_operand(part: Token, before: Token) -> bool:
-    """True if a clause may follow, rather than a column name."""
+    """Checks whether a clause may follow, rather than a column name."""
     if part.kind is TokenKind.MARK:
         return part.text == b"*" and before.word == b"SELECT"
     return part.word not in OPERAND_FOLLOWS

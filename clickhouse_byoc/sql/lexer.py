@@ -66,7 +66,7 @@ class Token(NamedTuple):
 
     @property
     def word(self) -> bytes:
-        """In upper case, for comparison with keywords; empty if the token is not a word."""
+        """Returns a word in upper case, for comparison with keywords; empty for other tokens."""
         return self.text.upper() if self.kind is TokenKind.WORD else b""
 
 

@@ -45,7 +45,7 @@ def commands_of(statement: Statement) -> list[range]:
 
 
 def attaches(statement: Statement) -> bool:
-    """Whether it attaches detached partitions."""
+    """Checks whether the statement attaches detached partitions."""
     starts = (command.start for command in commands_of(statement))
     named = any(statement.has_words(start, b"ATTACH", b"PARTITION") for start in starts)
     return named and not uses_local_parts(statement)
@@ -57,7 +57,7 @@ def detaches(statement: Statement) -> bool:
 
 
 def reads_tables(statement: Statement) -> bool:
-    """With a subquery, or with `IN table`."""
+    """Checks whether the statement has a subquery or `IN table`."""
     for index, token in enumerate(statement.tokens):
         following = statement.text_at(index + 1).upper()
         if token.word == b"SELECT" or (token.word == b"IN" and following not in NOT_A_TABLE):
@@ -66,13 +66,14 @@ def reads_tables(statement: Statement) -> bool:
 
 
 def reads_dictionaries(statement: Statement) -> bool:
-    """Each replica has loaded them at another time."""
+    """Dictionaries may differ between replicas, because each has loaded them at another time."""
     return any(each.word.startswith(LOOKUPS) for each in statement.tokens)
 
 
 def uses_local_parts(statement: Statement) -> bool:
-    """Whether the server looks only at the parts that one replica has: it copies or moves them to
-    another table, detaches them unless an update is pending, or drops a table if there are none."""
+    """Checks whether the server looks only at the parts that one replica has: it copies or moves
+    them to another table, detaches them unless an update is pending, or drops a table if there are
+    none."""
     outermost = list(statement.outermost())
 
     def has(*words: bytes) -> bool:

@@ -52,7 +52,7 @@ class Form:
 
 
 def next_form(form: Form, code: str) -> Form | None:
-    """None if no other form helps against the error with this code."""
+    """Returns None if no other form helps against the error with this code."""
     verb = first_word(form.text)
     found = form
     if code == INCORRECT_QUERY and verb in SCHEMA_VERBS and not database_statement(form.text):
@@ -65,7 +65,7 @@ def next_form(form: Form, code: str) -> Form | None:
 
 
 def shared_form(typed: Statement) -> Form:
-    """For a statement whose databases are known to be shared."""
+    """Returns the form for a statement whose databases are known to be shared."""
     statement = typed.without_cluster()
     words = {each.word for each in statement.tokens[:4]}
     if b"TEMPORARY" in words:
@@ -141,8 +141,8 @@ def with_replicated_window(statement: Statement) -> Statement:
 
 
 def ends_keys(statement: Statement, index: int) -> bool:
-    """Whether a clause starts here that cannot come before SETTINGS. Its first word may also be a
-    column in a key."""
+    """Checks whether a clause starts here that cannot come before SETTINGS. Its first word may also
+    be a column in a key."""
     word, following = statement.text_at(index).upper(), statement.text_at(index + 1).upper()
     if word in (b"EMPTY", b"POPULATE", b"CLONE"):
         return following in (b"AS", b"DEFINER", b"SQL")

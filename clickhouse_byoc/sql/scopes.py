@@ -12,12 +12,12 @@ from clickhouse_byoc.sql.statement import Statement
 
 class Scope(Enum):
     SHARED = auto()
-    """It runs once, and reads or changes what all replicas share."""
+    """The statement runs once, and reads or changes what all replicas share."""
     REPLICA = auto()
-    """It is about the replica of the session. With ON CLUSTER, it runs on all that serve."""
+    """The statement concerns the session's replica. With ON CLUSTER, it runs on all that serve."""
     SERVICE = auto()
     WRITERS = auto()
-    """It runs on the serving replicas of all read-write services."""
+    """The statement runs on the serving replicas of all read-write services."""
     WAREHOUSE = auto()
     REFUSED = auto()
 
@@ -92,7 +92,7 @@ MAX_WORDS = 7
 
 
 def kind_of(statement: Statement) -> str:
-    """Empty if its first words are no key of SCOPES."""
+    """Returns an empty string if the statement's first words are not a key of SCOPES."""
     words = [each.word.decode() for each in statement.without_cluster().tokens[:MAX_WORDS]]
     if words[:1] == ["SYSTEM"] and len(words) > 1:
         verb = "DROP" if words[1] == "CLEAR" else words[1]
@@ -106,7 +106,7 @@ def kind_of(statement: Statement) -> str:
 
 
 def scope_of(statement: Statement) -> Scope:
-    """Some have no privilege of their own, such as SYSTEM REFRESH VIEW, and run once."""
+    """Some statements, such as SYSTEM REFRESH VIEW, have no privilege of their own and run once."""
     scope = SCOPES.get(kind_of(statement), Scope.SHARED)
     is_for_cluster = statement.without_cluster() != statement
     return Scope.WAREHOUSE if scope is Scope.REPLICA and is_for_cluster else scope

@@ -20,10 +20,10 @@ class Rows(Enum):
     """Where the rows of an INSERT come from."""
 
     NONE = auto()
-    """Not an INSERT, or one that takes no rows from the client."""
+    """The statement is not an INSERT, or takes no rows from the client."""
     IN_TEXT = auto()
     MISSING = auto()
-    """Not in the script: read from a file or stdin."""
+    """The rows are not in the script, and are read from a file or stdin."""
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -15,17 +15,17 @@ ESCAPED = {
     b"0": b"\0", b"a": b"\a", b"b": b"\b", b"f": b"\f", b"n": b"\n", b"r": b"\r", b"t": b"\t",
     b"v": b"\v", b"\\": b"\\", b"'": b"'", b'"': b'"', b"`": b"`", b"/": b"/",
 }  # fmt: skip
-"""After other characters, the backslash stays."""
+"""The backslash stays in front of any other character."""
 
 
 def only_reads(text: bytes) -> bool:
-    """By its form. Privileges are up to the server."""
+    """Judges by the statement's form only. Privileges are up to the server."""
     words = (each.word for each in significant_tokens(text) if each.text != b"(")
     return next(words, b"") in READS and not goes_to_table(Parts(text, 0))
 
 
 def used_database(text: bytes) -> str | None:
-    """None if the statement is not a valid USE."""
+    """Returns None if the statement is not a valid USE."""
     match list(islice(significant_tokens(text), 4)):
         case [verb, name] if verb.word == b"USE":
             return unquote(name.text).decode()

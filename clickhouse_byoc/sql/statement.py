@@ -17,7 +17,7 @@ CONTROL_CHARACTERS = dict(zip(b"abefnrtv0", b"\a\b\x1b\f\n\r\t\v\0", strict=True
 class Statement:
     text: bytes
     tokens: tuple[Token, ...]
-    """Without blanks and comments."""
+    """Blanks and comments are left out."""
 
     @staticmethod
     def parse(text: bytes) -> Statement:
@@ -27,7 +27,7 @@ class Statement:
         return tuple(each.word for each in self.tokens[at : at + len(words)]) == words
 
     def text_at(self, index: int) -> bytes:
-        """Empty past the end."""
+        """Returns empty bytes past the last token."""
         return self.tokens[index].text if index < len(self.tokens) else b""
 
     def outermost(self) -> Iterator[int]:
@@ -77,7 +77,7 @@ class Statement:
         return self.replace(at + 1, at + 6, self.text_at(at + 5))
 
     def is_name(self, index: int) -> bool:
-        """Whether a keyword is used as the name of a table or a database here."""
+        """Checks whether a keyword is used as the name of a table or a database here."""
         before = self.text_at(index - 1).upper()
         return before in (b"TABLE", b"VIEW", b"DATABASE", b"EXISTS", b"AS", b"TO", b".")
 

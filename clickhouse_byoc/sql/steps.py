@@ -34,7 +34,7 @@ HAS_ROWS = (
 
 @dataclass(frozen=True)
 class Question(Form):
-    """Its answer is one row in JSON, and not for the client."""
+    """A query whose answer is one row in JSON, and not for the client."""
 
     @property
     def sent(self) -> bytes:
@@ -44,7 +44,7 @@ class Question(Form):
 @dataclass(frozen=True)
 class Reply:
     code: str = ""
-    """Of an error."""
+    """The error code, if there was an error."""
     text: str = ""
 
 
@@ -52,7 +52,6 @@ Steps = Generator[Form, Reply, Reply]
 
 
 def steps_for(text: bytes) -> Steps | None:
-    """None for a statement that needs no steps."""
     statement = Statement.parse(text).without_cluster()
     if statement.tokens and statement.tokens[-1].text == b";":
         statement = Statement.parse(statement.text[: statement.start_of(-1)])
@@ -135,7 +134,7 @@ def split_rename(statement: Statement) -> list[bytes]:
 class FilledTable:
     statement: Statement
     name: range
-    """Its tokens, with the database."""
+    """Tokens of the name, including the database."""
     source: int
     """The token after AS."""
 
@@ -171,7 +170,7 @@ def end_of_name(statement: Statement, start: int) -> int:
 
 
 def filled_table(statement: Statement) -> FilledTable | None:
-    """For `CREATE TABLE ... AS SELECT` and `CLONE AS`."""
+    """Recognizes `CREATE TABLE ... AS SELECT` and `CLONE AS`."""
     beginnings = ((b"CREATE",), (b"REPLACE",), (b"CREATE", b"OR", b"REPLACE"))
     verbs = next((each for each in beginnings if statement.has_words(0, *each, b"TABLE")), None)
     if verbs is None:

@@ -14,7 +14,7 @@ KEY_WORDS = (b"ORDER", b"PRIMARY", b"PARTITION")
 
 
 def why_unsupported(statement: Statement) -> str:
-    """Returns nothing for a statement that is left to the server."""
+    """Returns an empty string for a statement that is left to the server."""
     words = {each.word for each in statement.tokens[:4]}
     clause = statement.engine()
     if not clause or b"CREATE" not in words or words & {b"TEMPORARY", b"DATABASE"}:
