@@ -13,7 +13,7 @@ from clickhouse_byoc.contract.storage import StorageReport
 
 MAX_EXAMPLES = 3
 SUDDEN_LOSS_RATIO = 100
-"""Of recent garbage to the data that is left."""
+"""A loss is sudden if recent garbage exceeds the remaining data by this factor."""
 
 
 class Kind(StrEnum):
@@ -24,8 +24,8 @@ class Kind(StrEnum):
 @dataclass(frozen=True, kw_only=True)
 class Rules:
     between_passes: timedelta = timedelta(hours=24)
-    """From the end of the pass that first found an object unreferenced to the start of the pass
-    that may delete it."""
+    """Minimum time from the end of the pass that first found an object unreferenced to the start of
+    the pass that may delete it."""
     longest_write: timedelta = timedelta(days=7)
     """A server uploads the files of a part before it writes their pointers, and one merge can take
     days. Younger objects stay while their writer exists."""
@@ -42,7 +42,7 @@ class Finding:
     since: datetime
     """A time at which the first pass that found it had all its lists."""
     due: bool = False
-    """It may be deleted."""
+    """The object may be deleted."""
 
     @property
     def row(self) -> Row:
@@ -54,16 +54,16 @@ class Comparison:
     layout: Layout
     rules: Rules
     replicas: Collection[str]
-    """The ids of those that exist."""
+    """IDs of the replicas that exist."""
     started_at: datetime
-    """Before the first list of this pass was taken."""
+    """A time before the first list of this pass was taken."""
     now: datetime
-    """After the last one was."""
+    """A time after the last list was taken."""
     resting: Mapping[int, datetime] = field(default_factory=dict)
     """When the lists of volumes without a server were taken, by their position."""
     resting_holders: set[int] = field(default_factory=set)
     totals: Counter[str] = field(default_factory=Counter)
-    """By the names of the fields of StorageReport."""
+    """Keys are the field names of StorageReport."""
     volume_bytes: Counter[int] = field(default_factory=Counter)
     examples: list[str] = field(default_factory=list)
     recent_garbage_bytes: int = 0
@@ -129,11 +129,11 @@ class Comparison:
         return datetime.fromisoformat(earlier[0][2]) if same else self.now
 
     def is_sudden_loss(self) -> bool:
-        """Once all findings are read."""
+        """The result is only valid once all findings have been read."""
         return self.recent_garbage_bytes > SUDDEN_LOSS_RATIO * self.report().data_bytes
 
     def report(self) -> StorageReport:
-        """Once all findings are read."""
+        """The report is only complete once all findings have been read."""
         totals = self.totals
         return StorageReport(
             measured_at=self.started_at,

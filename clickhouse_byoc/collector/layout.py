@@ -17,13 +17,13 @@ SERVER_KEY = re.compile(r"(?P<replica>[a-z0-9]+/)?([a-z]{3}/[a-z]{29}|seed/[\w./
 """The random names that servers give to objects, and the files of a seed. Anything else was put
 there by someone else."""
 RELATIVE_KEY = re.compile(r"[a-z]{32}|(?P<replica>[a-z0-9]+/)seed/[\w./-]+")
-"""The same, on a storage whose keys are relative."""
+"""This is the same pattern for a storage whose keys are relative."""
 
 
 @dataclass(frozen=True, kw_only=True)
 class Layout:
     prefix: str
-    """Of the warehouse."""
+    """The warehouse's prefix in the bucket."""
     folder: str = REPLICAS
     relative_keys: bool = False
     """Pointers omit `data`, and all replicas write into that folder itself."""
@@ -38,7 +38,7 @@ class Layout:
 
     @property
     def findings(self) -> str:
-        """What the last pass found to be unreferenced or missing."""
+        """Key of the file with the objects that the last pass found unreferenced or missing."""
         return f"{self.own}findings"
 
     def volume_list(self, name: str) -> str:
@@ -60,7 +60,7 @@ def layout_of(warehouse: Warehouse) -> Layout:
 
 
 def has_pointers(warehouse: Warehouse) -> bool:
-    """Whether its volumes tell which objects are in use. SharedMergeTree keeps that in Keeper."""
+    """Checks whether volumes show which objects are used. SharedMergeTree keeps that in Keeper."""
     engine = PROFILES[warehouse.profile].table_engine
     return uses_bucket(warehouse) and engine not in VENDORS_ENGINES
 

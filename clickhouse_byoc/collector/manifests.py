@@ -28,8 +28,8 @@ def collector_selector(warehouse: Warehouse) -> dict[str, str]:
 
 
 def collector_pod(deployment: Deployment, warehouse: Warehouse, order: Order) -> Manifest:
-    """It runs in any pool, so that a sleeping replica's volume rarely needs a new node. The volume
-    of a running replica can only be mounted on that replica's node."""
+    """The pod runs in any pool, so that a sleeping replica's volume rarely needs a new node. The
+    volume of a running replica can only be mounted on that replica's node."""
     name = f"{warehouse.name}-collector"
     labels = common_labels(APP, name, warehouse.name) | identity_labels(deployment)
     volumes: list[Manifest] = [{"name": "tmp", "emptyDir": {"sizeLimit": "8Gi"}}]

@@ -16,7 +16,7 @@ from clickhouse_byoc.contract.storage import Pass, StorageReport, StorageStatus
 
 INTERVAL = timedelta(hours=24)
 SOON = timedelta(hours=1)
-"""Until the first pass, and until the next after a failure or to confirm missing objects."""
+"""Delay before the first pass, and before a pass after a failure or to confirm missing objects."""
 PASS_TIMEOUT = timedelta(hours=12)
 MAX_LISTINGS_AT_ONCE = 4
 
@@ -26,11 +26,11 @@ class Volume:
     claim: str
     uid: str
     replica: str = ""
-    """Empty for a retained volume."""
+    """The replica's ID; empty for a retained volume."""
     node: str = ""
-    """Where a pod uses it."""
+    """The node on which a pod uses the volume."""
     rest: str = ""
-    """Set while no server can write to it, and different after one could."""
+    """A token that is set while no server can write to the volume, and differs after one could."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -44,7 +44,7 @@ Order = ListOrder | SweepOrder
 
 @dataclass(frozen=True, kw_only=True)
 class Outcome:
-    """Of a pod that has ended."""
+    """The result of a pod that has ended."""
 
     error: str = ""
     report: StorageReport | None = None
@@ -60,7 +60,7 @@ class WarehouseState:
     request: str = ""
     """Each new value asks for a pass."""
     outcomes: Mapping[str, Outcome] = field(default_factory=dict)
-    """By the id of the order."""
+    """Outcomes by the ID of their order."""
     rules: Rules = field(default_factory=Rules)
 
 
@@ -73,7 +73,7 @@ class Plan:
 
 
 def order_id(order: Order) -> str:
-    """Changes with everything that a pod was told, so a pod with outdated orders is deleted."""
+    """The ID changes with any field of the order, so a pod with an outdated order is deleted."""
     return hashlib.sha256(repr(order).encode()).hexdigest()[:12]
 
 

@@ -59,7 +59,7 @@ def read_rows(file: Path) -> Iterator[Row]:
 
 
 def sort_rows(rows: Iterable[Row]) -> Iterator[Row]:
-    """With one row for each key."""
+    """Keeps only one row for each key."""
     remaining = iter(rows)
     with scratch_folder() as folder:
         runs: list[Path] = []
@@ -71,7 +71,7 @@ def sort_rows(rows: Iterable[Row]) -> Iterator[Row]:
 
 
 def merge_runs(runs: list[Iterator[Row]]) -> Iterator[Row]:
-    """Like heapq.merge, whose loop in Python gets slower with each further run."""
+    """Replaces heapq.merge, whose loop in Python gets slower with each further run."""
     blocks: list[list[Row]] = [[] for _ in runs]
     while True:
         for block, run in zip(blocks, runs, strict=True):
@@ -88,8 +88,8 @@ def merge_runs(runs: list[Iterator[Row]]) -> Iterator[Row]:
 
 
 def join(*sources: Iterable[tuple[Any, ...]]) -> Iterator[tuple[str, list[list[Any]]]]:
-    """For each key, the rows that each source has for it. A source that is out of order is an
-    error, because its later keys would look absent."""
+    """Yields each key with the rows that each source has for it. A source that is out of order is
+    an error, because its later keys would look absent."""
     tagged = [tag(source, number) for number, source in enumerate(sources)]
     for key, equal in groupby(heapq.merge(*tagged, key=itemgetter(0)), itemgetter(0)):
         found: list[list[Any]] = [[] for _ in sources]

@@ -29,7 +29,7 @@ RECORDS_KEPT = timedelta(days=90)
 @dataclass(frozen=True, kw_only=True)
 class SweepOrder:
     lists: tuple[str, ...]
-    """One for each volume of the warehouse."""
+    """Each volume of the warehouse has one list."""
     replicas: tuple[str, ...]
     started_at: datetime
     deletes: bool
@@ -83,7 +83,7 @@ def fetch_rows(bucket: DataBucket, key: str, folder: Path) -> Iterator[Row]:
 
 
 def last_findings(bucket: DataBucket, layout: Layout, folder: Path) -> Iterable[Row]:
-    """Without them, every object only waits for one more pass."""
+    """Returns no findings if they cannot be read. Every object then just waits one more pass."""
     bucket.download(layout.findings, file := folder / "last")
     try:
         for _ in read_rows(file):

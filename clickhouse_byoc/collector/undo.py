@@ -30,13 +30,13 @@ class Restoration:
 
 
 def recorded_sweeps(bucket: DataBucket, layout: Layout) -> list[str]:
-    """The oldest first. A sweep that was interrupted has a record too."""
+    """Returns the oldest sweep first. One that was interrupted has a record too."""
     folder = layout.sweep_record("")
     return [each.key.removeprefix(folder) for each in bucket.objects(folder)]
 
 
 def undo_sweep(bucket: DataBucket, layout: Layout, name: str) -> Restoration:
-    """Can be repeated. The findings are dropped, so the objects need two new passes to be due."""
+    """This can be repeated. The findings are dropped, so objects need two new passes to be due."""
     with scratch_folder() as folder:
         wanted = fetch_rows(bucket, layout.sweep_record(name), folder)
         bucket.delete([layout.findings])

@@ -18,7 +18,8 @@ from clickhouse_byoc.collector.sorted_rows import Row, scratch_folder, sort_rows
 from clickhouse_byoc.seeding.pointers import PointerError, StoredObject, parse_pointer
 
 POINTERS = "disks/objects"
-"""Also of the cached and the encrypted disk, and of any disk that a user layers on them."""
+"""This folder also has the pointers of the cached and the encrypted disk, and of any disk that a
+user layers on them."""
 SERVER_FILE = "uuid"
 """A server writes it at its first start."""
 NOT_POINTERS = frozenset({"frozen_metadata.txt", "revision.txt"})
@@ -53,7 +54,7 @@ def own_rows(layout: Layout, references: Iterable[StoredObject]) -> Iterator[Row
 def read_references(
     volume: Path, clock: Callable[[], float] = time.monotonic
 ) -> Iterator[StoredObject]:
-    """With repetitions, in no order."""
+    """Yields the objects in no order, and possibly more than once."""
     if not (volume / POINTERS).is_dir():
         if volume.is_dir() and not (volume / SERVER_FILE).exists():
             return
@@ -70,12 +71,12 @@ def read_references(
 
 @dataclass(kw_only=True)
 class Walk:
-    """Its memory grows with the folders, which are parts, and not with the files."""
+    """A walk's memory use grows with the folders, which are parts, and not with the files."""
 
     known: dict[str, tuple[tuple[int, int], tuple[str, ...]]] = field(default_factory=dict)
     """Folders that were read completely: their inode and time, and the folders in them."""
     problem: str = ""
-    """About a file that could not be parsed in this round. The server may have been writing it."""
+    """Describes a file that could not be parsed in this round, perhaps while being written."""
 
     def read_folder(self, folder: str) -> Iterator[StoredObject]:
         try:
@@ -100,8 +101,8 @@ class Walk:
             yield from self.read_folder(f"{folder}/{name}")
 
     def read_files(self, files: list[os.DirEntry[str]]) -> Generator[StoredObject, None, bool]:
-        """False if they must be read again. A pointer is empty for a moment when its count of links
-        changes, and for good if its server was killed while it created it."""
+        """Returns False if the files must be read again. A pointer is briefly empty when its count
+        of links changes, and for good if its server was killed while it created it."""
         complete = True
         for file in (each for each in files if each.name not in NOT_POINTERS):
             try:
