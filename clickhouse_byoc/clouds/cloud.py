@@ -27,7 +27,7 @@ class Cloud(Protocol):
     storage_type: StorageType
 
     def servers(self, region: str) -> ServerCloud:
-        """How servers in this region use the cloud. Called in every pass of the controller."""
+        """Returns how servers in this region use the cloud. Every controller pass calls it."""
         ...
 
     def backup_store(self) -> "ObjectStore": ...

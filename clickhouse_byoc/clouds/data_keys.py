@@ -17,7 +17,7 @@ class DataKeyError(ClusterError):
 
 class DataKeys(Protocol):
     def problem(self, kms_key_arn: str) -> str:
-        """Why this key cannot be used; empty if it can, or if that is unknown."""
+        """Returns why this key cannot be used; empty if it can, or if that is unknown."""
         ...
 
     def make(self, number: int, kms_key_arn: str, context: Mapping[str, str]) -> DataKey: ...

@@ -32,7 +32,7 @@ class S3Store:
         self.client_of = client_of
 
     def size(self, place: Place, keys: Mapping[str, str], path: str) -> int | None:
-        """None if the object does not exist."""
+        """Returns None if the object does not exist."""
         key = f"{place.prefix}{path}"
         try:
             with translate_errors(f"check s3://{place.bucket}/{key}"):

@@ -74,7 +74,7 @@ class S3Bucket:
 
 
 def s3_bucket(name: str, region: str) -> S3Bucket:
-    """With the identity of this process."""
+    """Uses the identity of this process."""
     with translate_errors(f"reach s3://{name}"):
         client = boto3.client(
             "s3", region_name=region or None, config=Config(retries=dict(RETRIES))

@@ -79,5 +79,5 @@ def data_key(number: int, answer: Mapping[str, Any], kms_key_arn: str) -> DataKe
 
 
 def kms_client(region: str) -> Any:
-    """With the identity of this pod, which cannot decrypt keys."""
+    """Uses the identity of this pod, which cannot decrypt keys."""
     return boto3.client("kms", region_name=region, config=CLIENT_CONFIG)

@@ -38,7 +38,7 @@ class KmsOpener:
 
 
 def delegate_client(region: str, role_arn: str) -> Any:
-    """With the role that may decrypt data keys, which the identity of the pod can assume."""
+    """Assumes the role that may decrypt data keys, with the identity of the pod."""
     sts = boto3.client("sts", region_name=region, config=PATIENT)
     try:
         given = sts.assume_role(RoleArn=role_arn, RoleSessionName=SESSION)["Credentials"]

@@ -37,7 +37,7 @@ def ensure_draining(client: Any, deployment: str) -> list[str]:
 
 
 def find_groups(client: Any, deployment: str) -> Iterator[str]:
-    """Those of the AWS Load Balancer Controller lack the tag of the Service."""
+    """Groups of the AWS Load Balancer Controller are skipped: they lack the tag of the Service."""
     for group in client.get_paginator("describe_target_groups").paginate().search("TargetGroups"):
         if group["TargetGroupName"].startswith(NAME_PREFIX):
             arn = group["TargetGroupArn"]

@@ -11,7 +11,7 @@ from clickhouse_byoc.contract.backup import Place
 
 SCHEME = "az"
 MAX_PAGES = 2
-"""Erased in one pass, so that other objects are not delayed."""
+"""One pass erases at most this many pages, so that other objects are not delayed."""
 
 
 @dataclass
@@ -19,7 +19,8 @@ class BlobStore:
     api: Api
     scheme: str = SCHEME
     markers: dict[tuple[str, str], str] = field(default_factory=dict)
-    """Where erasures go on. A listing from the start would pass over all that is soft-deleted."""
+    """Positions at which erasures continue. A new listing would pass over all that is
+    soft-deleted."""
 
     def size(self, place: Place, keys: Mapping[str, str], path: str) -> int | None:
         with store_errors("check", place.bucket, place.prefix + path):

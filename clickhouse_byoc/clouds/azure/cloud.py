@@ -21,7 +21,7 @@ class Azure:
     storage_type = StorageType.BLOB
 
     def servers(self, region: str) -> ServerCloud:
-        """The same in every region."""
+        """The settings are the same in every region."""
         return SERVERS
 
     def backup_store(self) -> BlobStore:

@@ -43,7 +43,7 @@ class Container:
         return self.api.call(method, f"{self.url}/{quote(key)}", **request)
 
     def find(self, method: str, key: str, **request: Any) -> httpx.Response | None:
-        """None if the blob does not exist. A missing container is an error."""
+        """Returns None if the blob does not exist. A missing container is an error."""
         try:
             return self.call(method, key, **request)
         except AzureCallError as error:
@@ -87,7 +87,7 @@ class Container:
     def page(
         self, prefix: str, marker: str, *, deleted: bool = False
     ) -> tuple[list[ListedObject], str]:
-        """With the marker of the next one. Where many blobs were deleted, pages are empty."""
+        """Returns a page and the next marker. Where many blobs were deleted, pages are empty."""
         query = {"restype": "container", "comp": "list", "prefix": prefix}
         optional = {"marker": marker, "include": "deleted" if deleted else ""}
         query |= {name: value for name, value in optional.items() if value}

@@ -11,7 +11,7 @@ from clickhouse_byoc.clouds.azure.container import Container
 from clickhouse_byoc.clouds.data_bucket import Deletion, ListedObject
 
 PROBES = "ch-s3-any/collector/"
-"""The collector's role allows this folder, which is of no warehouse."""
+"""The collector's role allows this folder, which belongs to no warehouse."""
 REQUESTS_AT_ONCE = 8
 
 

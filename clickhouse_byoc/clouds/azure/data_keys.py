@@ -40,7 +40,7 @@ class Vault:
         return self.api.call(method, url, params=API_VERSION, **request).json()
 
     def wrap(self, number: int, plain: bytes, key: str, context: Mapping[str, str]) -> DataKey:
-        # Not at the top: a server's pod only unwraps.
+        # Imported here, because a server's pod only unwraps keys.
         from cryptography.hazmat.primitives.asymmetric import padding, rsa
         from cryptography.hazmat.primitives.hashes import SHA256
 

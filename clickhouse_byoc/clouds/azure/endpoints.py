@@ -22,13 +22,13 @@ CHILD = re.compile(r"([a-z0-9]{3,24})\.([a-z0-9][a-z0-9-]{2,62})")
 
 
 def endpoint(service: str, name: str = "", environment: Mapping[str, str] = os.environ) -> str:
-    """Without a slash at the end."""
+    """Returns the URL without a trailing slash."""
     url = (environment.get(service) or PUBLIC[service]).replace("{name}", name).rstrip("/")
     return url if "://" in url else f"https://{url}"
 
 
 def child_url(service: str, name: str, environment: Mapping[str, str] = os.environ) -> str:
-    """Of a container or a queue. Raises ValueError."""
+    """Returns the URL of a container or a queue. Raises ValueError."""
     if not (found := CHILD.fullmatch(name)):
         raise ValueError(f"{name!r} is not of the form ACCOUNT.NAME, such as acmedata.backups")
     return f"{endpoint(service, found[1], environment)}/{found[2]}"

@@ -29,7 +29,7 @@ SIGNER = Signer(
 @dataclass(frozen=True, kw_only=True)
 class BlobStorage(ObjectStorage):
     type: StorageType = StorageType.BLOB
-    # Earlier ones take a refused or late request for a broken part.
+    # Earlier releases take a refused or late request for a broken part.
     oldest_release: tuple[int, ...] = (26, 8)
     # By default, 20 seconds of throttling would end a backup of many hours.
     backup_settings: tuple[tuple[str, DiskSetting], ...] = (

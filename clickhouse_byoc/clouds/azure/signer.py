@@ -38,7 +38,7 @@ SIGNED = (
 """The lines of the signed text in that version."""
 MASKING = {
     "query_masking_rules": {
-        # With a name of its own, so that the rules of a user do not replace it.
+        # The rule has its own name, so that the rules of a user do not replace it.
         "rule_signatures": {"regexp": r"\bsig=[A-Za-z0-9%+/]{43,}=?", "replace": "[HIDDEN]"}
     }
 }
@@ -88,7 +88,7 @@ def seconds(text: str) -> timedelta:
 
 
 def serve_metrics(address: str, file: Path | None) -> None:
-    """Only of the data disk. Failing backups have their own alert."""
+    """Reports only on the data disk. Failing backups have their own alert."""
 
     def age_s() -> float:
         return time.time() - file.stat().st_mtime if file else 0

@@ -48,7 +48,7 @@ def queue_sender(queue: str, api: Api) -> Send:
 
 
 def message_text(message: str) -> str:
-    """JSON, or Base64 of its gzip if it is too long."""
+    """Returns the JSON, or Base64 of its gzip if it is too long."""
     text = escape(message)
     if len(text.encode()) <= MAX_MESSAGE_BYTES:
         return text

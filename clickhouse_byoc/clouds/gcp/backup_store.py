@@ -23,14 +23,14 @@ class GcsStore:
         self.client = client
 
     def size(self, place: Place, keys: Mapping[str, str], path: str) -> int | None:
-        """None if the object does not exist."""
+        """Returns None if the object does not exist."""
         name = f"{place.prefix}{path}"
         with translate_errors(f"check gs://{place.bucket}/{name}"), self.bucket(place) as bucket:
             found = bucket.get_blob(name, timeout=TIMEOUT_S, retry=RETRIES)
             return int(found.size) if found else None
 
     def read(self, place: Place, keys: Mapping[str, str], path: str) -> Iterable[bytes]:
-        """At once, because only the checksum of a whole object can be compared."""
+        """Reads the whole object at once, because only then can its checksum be compared."""
         name = f"{place.prefix}{path}"
         with translate_errors(f"read gs://{place.bucket}/{name}"), self.bucket(place) as bucket:
             yield bucket.blob(name).download_as_bytes(timeout=TIMEOUT_S, retry=RETRIES)
@@ -87,7 +87,7 @@ def delete_some(bucket: Bucket, prefix: str) -> int:
         try:
             with client.batch():
                 for each in found:
-                    # By name: a locked bucket refuses to delete a generation.
+                    # Delete by name: a locked bucket refuses to delete a generation.
                     bucket.delete_blob(each.name, timeout=TIMEOUT_S)
         except NotFound:  # deleted by somebody else meanwhile; the next list shows what is left
             pass

@@ -22,7 +22,7 @@ class Gcp:
     storage_type = StorageType.S3
 
     def servers(self, region: str) -> ServerCloud:
-        """The same in every region."""
+        """The settings are the same in every region."""
         return gcs_servers()
 
     def backup_store(self) -> "ObjectStore":
@@ -58,7 +58,7 @@ class Gcp:
         )
 
     def ensure_draining(self, deployment: str, region: str) -> list[str]:
-        """The owner sets it, because the permission would also allow redirecting the clients."""
+        """The owner sets this, because the permission would also allow redirecting the clients."""
         return []
 
     def usage_store(self, bucket: "Destination", prefix: str) -> "UsageStore":

@@ -14,7 +14,7 @@ from clickhouse_byoc.clouds.gcp.rest import Api, GoogleCallError
 
 SCOPE = "https://www.googleapis.com/auth/cloud-platform"
 CLUSTER_SCOPES = (SCOPE, "https://www.googleapis.com/auth/userinfo.email")
-"""Without the second one, GKE knows a service account only by its number, which no role binding
+"""Without the second scope, GKE knows a service account only by its number, which no role binding
 names."""
 GIVEN_TOKEN = "GOOGLE_OAUTH_ACCESS_TOKEN"  # noqa: S105 - the name of a variable
 """The Pulumi provider uses this token too, if it is set."""
@@ -32,7 +32,7 @@ def own_credentials(scopes: tuple[str, ...] = (SCOPE,)) -> Credentials:
 
 
 def given_or_own_credentials(scopes: tuple[str, ...] = (SCOPE,)) -> Credentials:
-    """For what also runs on a workstation."""
+    """Prefers a token from the environment, for code that also runs on a workstation."""
     given = os.environ.get(GIVEN_TOKEN)
     return TokenCredentials(given) if given else own_credentials(scopes)
 

@@ -29,7 +29,7 @@ def main(patience_s: float = PATIENCE_S) -> int:
 
 
 def problem_of(host: str) -> str:
-    """Why there is no token; empty if there is one. The token itself is not read."""
+    """Returns why there is no token; empty if there is one. The token itself is not read."""
     request = Request(TOKEN.format(host=host), headers={"Metadata-Flavor": "Google"})  # noqa: S310
     try:
         with DIRECTLY.open(request, timeout=ANSWERS_WITHIN_S):

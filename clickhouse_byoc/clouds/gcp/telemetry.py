@@ -28,7 +28,7 @@ class UsageBucket:
             return found.decode()
 
     def write(self, key: str, text: str) -> None:
-        """Repeated after a failure, since the same text may be written twice."""
+        """A failed write is repeated, since writing the same text twice is harmless."""
         with self.translated(), self.client() as client:
             blob = client.bucket(self.bucket).blob(self.prefix + key)
             blob.upload_from_string(

@@ -24,11 +24,11 @@ class BucketAccess:
     region: str = ""
     key_id: str = field(default="", repr=False)
     key: str = field(default="", repr=False)
-    """Both are empty if the process has an identity of its own."""
+    """The key and its ID are empty if the process has an identity of its own."""
     authority: str = ""
     """The certificate of a private authority, as PEM."""
     authority_path: str = ""
-    """A file that has it already. Pods have no folder in which to write one."""
+    """A file that already holds that certificate. Pods have no folder in which to write one."""
 
     def files(self) -> dict[str, str]:
         values = (self.endpoint, self.region, self.key_id, self.key, self.authority)
