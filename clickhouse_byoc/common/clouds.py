@@ -20,9 +20,9 @@ class Cloud(StrEnum):
 
 
 PUBLIC_CLOUDS = (Cloud.AWS, Cloud.GCP, Cloud.AZURE)
-"""Those in which a deployment creates its own network, buckets and cluster."""
+"""In these clouds, a deployment creates its own network, buckets and cluster."""
 DEFAULT_CLOUD = Cloud.AWS
-"""For stack files, pods and states that name no cloud, as those of earlier releases."""
+"""Applies to stack files, pods and states that name no cloud, such as those of earlier releases."""
 
 
 class CloudPart(StrEnum):
@@ -38,7 +38,6 @@ class CloudPart(StrEnum):
 
     @property
     def clouds(self) -> tuple[Cloud, ...]:
-        """Those that have this part."""
         needs_account = self in (CloudPart.WIZARD, CloudPart.PLAN_TABLES)
         return PUBLIC_CLOUDS if needs_account else tuple(Cloud)
 

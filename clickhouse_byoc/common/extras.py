@@ -12,7 +12,7 @@ LIMITS_PROTOBUF = re.compile(r"pulumi(-policy)?[<>=]")
 
 
 def extras() -> dict[str, list[str]]:
-    """The requirements of each."""
+    """Returns the requirements of each extra."""
     found: dict[str, list[str]] = {}
     for line in requires(DISTRIBUTION) or ():
         if optional := OPTIONAL.fullmatch(line):

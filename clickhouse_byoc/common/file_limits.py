@@ -4,7 +4,7 @@ file fails with a clear message instead of taking minutes."""
 MIB = 1024 * 1024
 
 MAX_FILE_BYTES = 64 * MIB
-"""For JSON and recorded load. The state of 10,000 resources is about half this size."""
+"""This limits JSON and recorded load. The state of 10,000 resources is about half this size."""
 MAX_JSON_ENTRIES = 4_000_000
 MAX_JSON_DEPTH = 100
 """Nesting of lists and mappings; an exported state has about 20 levels."""

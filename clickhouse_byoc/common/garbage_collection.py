@@ -4,7 +4,7 @@ import atexit
 import gc
 
 GC_THRESHOLD = 50_000
-"""Between two collections; Python's default is 700."""
+"""Net allocations between two collections; Python's default is 700."""
 
 
 def collect_rarely() -> None:

@@ -58,7 +58,7 @@ class Prometheus:
             yield each["metric"], float(each["value"][1])
 
     def alerts(self) -> list[Any]:
-        """Those that fire or are pending, with their annotations filled in."""
+        """Returns the alerts that fire or are pending, with their annotations filled in."""
         try:
             found: list[Any] = self.ask("/api/v1/alerts")["data"]["alerts"]
         except (KeyError, TypeError) as error:
@@ -85,8 +85,8 @@ class Prometheus:
             self.history.close()
 
     def _ask_history(self, path: str, form: Mapping[str, str]) -> Any:
-        """Without the querier, recent samples are still in Prometheus. A querier that does not find
-        Prometheus has an empty answer."""
+        """Falls back to Prometheus, which still has the recent samples. A querier that does not
+        find Prometheus has an empty answer."""
         if self.history is not None:
             try:
                 found = self.history.ask(path, {**form, "partial_response": "false"})

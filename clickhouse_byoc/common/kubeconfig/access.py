@@ -104,7 +104,7 @@ def tls_context(context: Context, certificate_and_key: bytes | None) -> ssl.SSLC
 
 
 def trust_public_authorities(tls: ssl.SSLContext) -> None:
-    """Trusts those of the system. Python finds none on some systems, such as macOS."""
+    """Trusts the system's authorities. Python finds none on some systems, such as macOS."""
     import certifi
 
     tls.load_default_certs()

@@ -19,7 +19,7 @@ from clickhouse_byoc.errors import KubeconfigError
 TOKEN_FILE_LIFETIME = timedelta(minutes=1)
 RENEW_BEFORE = timedelta(seconds=30)
 UNATTENDED_PLUGIN_TIMEOUT = timedelta(minutes=5)
-"""Long enough for a login in a browser. At a terminal there is no limit."""
+"""This is long enough for a login in a browser. At a terminal there is no limit."""
 PLUGIN_API_VERSION = "client.authentication.k8s.io/v1"
 PLUGIN_EXTENSION = "client.authentication.k8s.io/exec"
 OWN_PROGRAM = "byoc"

@@ -30,7 +30,7 @@ class ApiTransport(httpx.BaseTransport):
         self._headers = list(headers)
         self._lock = Lock()
         self._pools: dict[ssl.SSLContext, httpx.HTTPTransport] = {}
-        """Those of earlier certificates stay open, because watches may still use them."""
+        """Pools of earlier certificates stay open, because watches may still use them."""
 
     def handle_request(self, request: httpx.Request) -> httpx.Response:
         credential = self._access.credential()
