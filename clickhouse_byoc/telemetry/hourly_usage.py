@@ -50,7 +50,7 @@ class StoredBytes:
     """What a warehouse has in object storage at one point in time."""
 
     data: int = 0
-    """All copies that its replicas hold."""
+    """Size of all copies that the warehouse's replicas hold."""
     backups: int = 0
 
 

@@ -36,7 +36,7 @@ log = structlog.get_logger("metrics_endpoint")
 
 
 class Tokens:
-    """Read anew for each request, so that a changed Secret counts without a restart."""
+    """Tokens are read anew for each request, so that a changed Secret counts without a restart."""
 
     def __init__(self, file: Path) -> None:
         self.file = file
@@ -54,7 +54,7 @@ class Tokens:
 
 
 class Page:
-    """The text of the last few seconds."""
+    """Caches the metrics text for a few seconds."""
 
     def __init__(self, prometheus: Prometheus, clock: Callable[[], float] = time.monotonic) -> None:
         self.prometheus = prometheus
@@ -73,7 +73,7 @@ class Page:
             return self._text
 
     def latest_lines(self) -> Iterator[str]:
-        """Line by line, because the answer about 1,000 services has 60 MB."""
+        """Reads line by line, because the answer about 1,000 services has 60 MB."""
         url, asked = f"{self.prometheus.url}/federate", {"match[]": selector(filtered=True)}
         try:
             with self.prometheus.client.stream("GET", url, params=asked) as reply:

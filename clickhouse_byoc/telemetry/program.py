@@ -28,7 +28,7 @@ log = structlog.get_logger("telemetry")
 
 @dataclass(frozen=True, kw_only=True)
 class Cluster:
-    """What both programs read: our objects, the pods and the facts about the deployment."""
+    """Reads what both programs need: our objects, the pods and the facts about the deployment."""
 
     kube: KubeClient
     namespace: str = NAMESPACE

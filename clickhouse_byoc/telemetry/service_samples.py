@@ -18,7 +18,7 @@ OURS = frozenset(
 """Labels that Prometheus adds in the cluster. The others come from the server."""
 COUNTERS = ("ClickHouseProfileEvents_", "ClickHouseErrorMetric_")
 DURATIONS = "byoc_query_duration_seconds_"
-"""Of a whole service. The controller exports it, because ClickHouse has no such histogram."""
+"""This histogram covers a whole service. The controller exports it, because ClickHouse has none."""
 HISTOGRAMS = ("ClickHouseHistogramMetrics_", DURATIONS)
 
 FILTERED = (
@@ -38,7 +38,7 @@ FILTERED = (
     "|Select(Query|QueryTimeMicroseconds|edBytes|edRows)"
     "|ZooKeeper(HardwareExceptions|Transactions))",
 )
-"""What dashboards and alerts usually need, out of more than 3,000 series of a replica."""
+"""Metrics that dashboards and alerts usually need, out of more than 3,000 series of a replica."""
 
 MAX_CACHED_LABEL_SETS = 8192
 """Most metrics of a replica have the same labels, so they are translated once."""
@@ -101,7 +101,7 @@ def kind_of(metric: str) -> str:
 
 
 def selector(warehouse: str | None = None, service: str | None = None, *, filtered: bool) -> str:
-    """All services of the cluster without names."""
+    """Selects all services of the cluster unless both names are given."""
     chosen = ['app=~"clickhouse-server|controller"']
     if warehouse is not None and service is not None:
         chosen += [f'warehouse="{warehouse}"', f'service="{service}"']

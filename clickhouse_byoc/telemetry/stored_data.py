@@ -36,7 +36,7 @@ class StoredData:
         return stored_bytes(cluster.warehouses(), cluster.services(), cluster.backups(), self.known)
 
     def measure(self, now: datetime) -> None:
-        """After a start, also finds services that have slept for up to two weeks."""
+        """The first call also finds services that have slept for up to two weeks."""
         if self.prometheus is None:
             return
         try:
@@ -64,7 +64,7 @@ def stored_bytes(
     backups: Iterable[ReadOnlyDocument],
     sizes: Mapping[str, Mapping[ServiceName, int]],
 ) -> dict[str, StoredBytes]:
-    """Also names deleted warehouses that still have backups."""
+    """The result includes deleted warehouses that still have backups."""
     shared = {each["metadata"]["name"] for each in warehouses if shares_data(each)}
     data: dict[str, int] = defaultdict(int)
     for service in services:
@@ -86,7 +86,7 @@ def stored_bytes(
 
 
 def backup_bytes(backups: Iterable[ReadOnlyDocument]) -> dict[str, int]:
-    """By warehouse."""
+    """Returns the size of the backups by warehouse."""
     kept: dict[str, int] = defaultdict(int)
     for backup in backups:
         status = backup.get("status") or {}

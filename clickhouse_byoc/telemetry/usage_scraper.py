@@ -132,7 +132,7 @@ def usage_folder(facts: Mapping[str, str]) -> str:
 
 
 def split_at_hour(last: datetime | None, now: datetime) -> list[tuple[datetime, datetime]]:
-    """Time since the last sample, split at the full hour; nothing after a gap."""
+    """Splits the time since the last sample at the full hour. Returns nothing after a gap."""
     if last is None or now - last > MAX_SAMPLE_GAP or now <= last:
         return []
     turn = hour_of(now)
