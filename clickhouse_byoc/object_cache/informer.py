@@ -26,9 +26,9 @@ READ_TIMEOUT = timedelta(seconds=150)
 """The server ends a watch before this, so the connection is dead. Bookmarks would not show that:
 with some versions of etcd, a kind that does not change gets none."""
 LIST_TIMEOUT = timedelta(seconds=60)
-"""For one page. A busy API server responds late, and retrying does not make it faster."""
+"""The timeout is per page. A busy API server responds late, and retrying does not speed it up."""
 RELIST_INTERVAL = timedelta(hours=1)
-"""Between two watches. This corrects changes that were missed for an unknown reason."""
+"""A new list between two watches corrects changes that were missed for an unknown reason."""
 MIN_RETRY_DELAY, MAX_RETRY_DELAY = timedelta(milliseconds=200), timedelta(seconds=10)
 MIN_HEALTHY_WATCH_S = 5.0
 """A watch that lasted longer without events is not a failure: the kind just does not change."""

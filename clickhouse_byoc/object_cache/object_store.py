@@ -23,7 +23,8 @@ class Change:
 
 @dataclass
 class ObjectStore:
-    """Never returns to an older state: the result of a write counts until a newer event arrives.
+    """The store never returns to an older state: the result of a write counts until a newer event
+    arrives.
 
     The API server numbers all changes of a kind in one sequence, so versions can be compared.
     """
