@@ -46,7 +46,7 @@ class AccessDecision:
 
 
 def decide(request: AccessRequest, policy: AccessPolicy, now: datetime) -> AccessDecision:
-    """The most urgent first: what ends access comes before what grants it."""
+    """Checks the most urgent case first: what ends access comes before what grants it."""
     state = request.state
     if state.phase in FINAL_PHASES:
         return AccessDecision(state=state)
@@ -144,8 +144,8 @@ def final_state(
 
 
 def needs_credentials(state: State, now: datetime) -> bool:
-    """True before the first credentials are issued, and shortly before a token expires while access
-    continues."""
+    """Returns True before the first credentials are issued, and shortly before a token expires
+    while access continues."""
     if state.expires_at is None or state.expires_at - now < MIN_TOKEN_LIFETIME:
         return False
     until = state.credentials_until
@@ -155,7 +155,7 @@ def needs_credentials(state: State, now: datetime) -> bool:
 
 
 def next_check_delay(states: Iterable[State], now: datetime) -> timedelta | None:
-    """None if no request can change by itself."""
+    """Returns None if no request can change by itself."""
     current = [state for state in states if state.phase not in FINAL_PHASES]
     if not current:
         return None

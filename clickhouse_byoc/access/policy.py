@@ -1,4 +1,4 @@
-"""When requests are approved without a person's decision."""
+"""The policy under which requests are approved without a person's decision."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass

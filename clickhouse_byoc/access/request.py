@@ -73,7 +73,7 @@ class AccessRequest:
     uid: str
     requester: str
     service: str
-    """Empty for the infrastructure."""
+    """The name is empty for access to the infrastructure."""
     scopes: frozenset[Scope]
     reason: str
     duration: timedelta
@@ -142,7 +142,7 @@ def state_from(status: ReadOnlyDocument) -> State:
 
 
 def status_of(state: State, log: tuple[Event, ...]) -> dict[str, Any]:
-    """A merge patch: fields without a value are removed."""
+    """Returns a merge patch, in which fields without a value are removed."""
     return {
         "phase": state.phase.value,
         "reason": state.reason or None,

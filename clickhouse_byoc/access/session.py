@@ -28,7 +28,7 @@ def sql_user(request_name: str) -> str:
 
 
 def account_manifest(request: AccessRequest, warehouse: str) -> Manifest:
-    """The last object to be deleted: while it exists, something of the session may be left."""
+    """The account is deleted last: while it exists, something of the session may be left."""
     made = document(request, "v1", "ServiceAccount", RoleName(ACCESS_NAMESPACE, request.name))
     made["metadata"]["labels"] |= {WAREHOUSE_LABEL: warehouse} if warehouse else {}
     return made | {"automountServiceAccountToken": False}

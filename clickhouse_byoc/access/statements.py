@@ -8,7 +8,7 @@ from clickhouse_byoc.contract.system_tables import SystemTable
 from clickhouse_byoc.warehouses.server.statements import identifier, literal
 
 QUERY_TEXTS = "CHECK GRANT SELECT(query) ON system.processes"
-"""Whether the current user can read the texts of queries. They contain values of rows."""
+"""Checks whether the current user can read the texts of queries, which contain values of rows."""
 
 
 def create_user(name: str, password: str, until: datetime) -> str:
