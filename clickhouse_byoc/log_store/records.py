@@ -51,7 +51,7 @@ class Record:
 
 
 def event_record(event: ReadOnlyDocument) -> Record | None:
-    """None for an event without a time."""
+    """Returns None for an event without a time."""
     series = event.get("series") or {}
     at = (
         series.get("lastObservedTime")
@@ -89,8 +89,8 @@ def access_records(request: ReadOnlyDocument) -> Iterator[Record]:
 
 
 def new_events(records: Iterable[Record], newest: datetime, now: datetime) -> list[Record]:
-    """Those after the newest stored one. The store itself remembers what it has, so a restart
-    neither repeats nor loses events."""
+    """Returns the events after the newest stored one. The store itself remembers what it has, so a
+    restart neither repeats nor loses events."""
     since = max(newest, now - MAX_LOOKBACK)
     return [each for each in records if since < each.time <= now - SETTLE_DELAY]
 

@@ -59,7 +59,7 @@ MAY_INSERT = f"CHECK GRANT INSERT ON {TABLE}"
 
 
 def create_table(*, version: str, retention_days: int) -> str:
-    """Without an engine, so that the server uses that of the warehouse.
+    """Names no engine, so that the server uses that of the warehouse.
 
     Lines of a pod are next to each other, in order of time. A partition is a day, so that expired
     lines are dropped as whole parts.
