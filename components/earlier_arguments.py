@@ -29,7 +29,7 @@ def converters() -> ModuleType:
 
 
 def earlier_name(name: str) -> Any:
-    """For `__getattr__` of a module from which a class was removed."""
+    """Implements `__getattr__` of a module from which a class was removed."""
     if name.startswith("__"):
         raise AttributeError(name)
     try:
@@ -74,7 +74,8 @@ def resolve_value(value: Any, deployment: Any) -> Any:
 
 
 def resolve_fields(args: Any, *names: str) -> None:
-    """For `__post_init__` of frozen argument classes that refer to their deployment."""
+    """Resolves fields in `__post_init__` of frozen argument classes that refer to their
+    deployment."""
     for name in names:
         before = getattr(args, name)
         after = resolve_value(before, args.deployment)

@@ -40,20 +40,19 @@ class AccessArgs:
     reading_principal: str | None = None
     """Roles in the operator's account that may only plan."""
     hosted_zone_id: pulumi.Input[str] | None = None
-    """Replaces that of the scope, which cannot hold an Output."""
+    """This overrides the scope's hosted zone, because a scope cannot hold an Output."""
 
 
 class Access(pulumi.ComponentResource):
     """Permissions boundaries, the operator's access roles and the deployment's roles."""
 
     access_role_arns: Mapping[Phase, pulumi.Output[str]]
-    """None if nobody outside the account has access."""
+    """The value is None if nobody outside the account has access."""
     boundary_arn: pulumi.Output[str]
     role_arns: Mapping[str, pulumi.Output[str]]
-    """By role name suffix."""
+    """The keys are role name suffixes."""
     ci_role_arns: Mapping[CiRole, pulumi.Output[str]]
     reading_role_arn: pulumi.Output[str] | None
-    """None if there is no read-only role."""
 
     def __init__(
         self, name: str, args: AccessArgs, opts: pulumi.ResourceOptions | None = None

@@ -20,8 +20,8 @@ KUBEADM_BRINGS = (
 
 @dataclass(frozen=True, kw_only=True)
 class Fit:
-    """Releases of an add-on for clusters from version `kubernetes` on, until a row for a later
-    version: from `oldest` on, and before `below`."""
+    """The releases of an add-on that fit a cluster: from `oldest` up to, but excluding, `below`. A
+    row applies from Kubernetes version `kubernetes` until a row for a later version."""
 
     addon: Addon
     kubernetes: str

@@ -54,7 +54,7 @@ class BucketArgs:
     tags: Tags
     purpose: BucketPurpose
     key_arn: pulumi.Input[str] | None
-    """None for the S3 managed key, the only type that works for a bucket of access logs."""
+    """None selects the S3 managed key, the only type that works for a bucket of access logs."""
     lifecycle: Lifecycle
     versioned: bool
     removal: Removal
@@ -64,7 +64,7 @@ class BucketArgs:
     log_sources: tuple[BucketPurpose, ...] = ()
     """Buckets whose access logs it stores."""
     region: str | None = None
-    """If it is not in the deployment's region."""
+    """Set this if the bucket is not in the deployment's region."""
 
     @property
     def guarded(self) -> bool:

@@ -24,7 +24,7 @@ class CiRolesArgs:
 
 
 class CiRoles(pulumi.ComponentResource):
-    """Both trust the signed tokens of jobs in one repository, so no keys are stored."""
+    """Both roles trust the signed tokens of jobs in one repository, so no keys are stored."""
 
     arns: Mapping[CiRole, pulumi.Output[str]]
 

@@ -63,7 +63,7 @@ def s3(bucket: pulumi.Input[str], region: str, endpoint_url: str) -> ObjectStore
 
 
 def auto_scaling_groups(cluster_name: str, region: str) -> NodeGroups:
-    """Only groups that EKS has tagged for this cluster."""
+    """Selects only groups that EKS has tagged for this cluster."""
     tags = f"k8s.io/cluster-autoscaler/enabled,k8s.io/cluster-autoscaler/{cluster_name}=owned"
     return NodeGroups(
         flags=(

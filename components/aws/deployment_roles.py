@@ -28,14 +28,14 @@ class DeploymentRolesArgs:
     tags: Tags
     operator: Operator | None = None
     hosted_zone_id: pulumi.Input[str] | None = None
-    """Replaces that of the scope, which cannot hold an Output."""
+    """This overrides the scope's hosted zone, because a scope cannot hold an Output."""
 
 
 class DeploymentRoles(pulumi.ComponentResource):
     """One role per purpose, all with the permissions boundary and limited to this cluster."""
 
     arns: Mapping[str, pulumi.Output[str]]
-    """By role name suffix."""
+    """The keys are role name suffixes."""
 
     def __init__(
         self, name: str, args: DeploymentRolesArgs, opts: pulumi.ResourceOptions | None = None

@@ -127,8 +127,8 @@ ADDON_VERSIONS = {release.version: release.addons for release in RELEASES if rel
 
 
 def tested_addons(version: str) -> Mapping[Addon, str]:
-    """For this version or the nearest older one, because AWS may have upgraded a cluster beyond
-    the versions in this program."""
+    """Returns the add-on versions for this version or the nearest older one, because AWS may have
+    upgraded a cluster beyond the versions in this program."""
     known = [each for each in ADDON_VERSIONS if minor(each) <= minor(version)]
     return ADDON_VERSIONS[max(known or ADDON_VERSIONS, key=minor)]
 
@@ -138,7 +138,7 @@ def minor(version: str) -> int:
 
 
 def oldest_supported(day: date) -> str:
-    """Among the versions that this program offers."""
+    """Returns the oldest version that this program offers and that is still supported on `day`."""
     return next(each.version for each in RELEASES if each.addons and day < each.extended_ends)
 
 

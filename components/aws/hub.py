@@ -29,7 +29,7 @@ class HubAttachmentArgs:
     tags: Tags
     vpc_id: pulumi.Input[str]
     subnet_ids: Mapping[str, pulumi.Input[str]]
-    """One for each zone."""
+    """There is one subnet for each zone."""
     target: HubTarget
 
 

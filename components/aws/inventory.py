@@ -9,9 +9,9 @@ class Mark(StrEnum):
     """How to recognize the owner of a resource."""
 
     TAGS = "tags"
-    """By the deployment's tag only."""
+    """Only the deployment's tag identifies the owner."""
     TAGS_LATER = "tags later"
-    """By the tag. It is set in a second call; until then only the name identifies the owner."""
+    """The tag is set in a second call; until then only the name identifies the owner."""
     HOLDER = "holder"
     """It has no tags, and belongs to a resource that the state records as ours."""
     SETTING = "setting"
@@ -49,7 +49,7 @@ class ResourceType:
     """Pulumi resource type."""
     mark: Mark = Mark.TAGS
     listing: Listing | None = None
-    """None if the resource is only read by name or through its parent."""
+    """The value is None if the resource is only read by name or through its parent."""
 
     @property
     def listed(self) -> Listing:

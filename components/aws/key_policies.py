@@ -36,7 +36,7 @@ class Need:
 
     sid: str
     purpose: str
-    """Description, to follow `does not allow`."""
+    """A description that completes the phrase `does not allow`."""
     principal: Mapping[str, str]
     actions: list[str]
     condition: Mapping[str, Mapping[str, Any]] = field(default_factory=dict)
@@ -71,8 +71,7 @@ def no_more(scope: Scope) -> list[Need]:
 
 
 def volume_users(scope: Scope) -> list[Need]:
-    """Like the AWS managed EBS key: allows everyone in this account who uses volumes through
-    EC2.
+    """Allows everyone in this account who uses volumes through EC2, like the AWS managed EBS key.
 
     Node groups start instances with service-linked roles, whose policies cannot be extended.
     """
@@ -223,7 +222,8 @@ COPIES = KeySpec(
     by_roles=("kms:Encrypt", "kms:GenerateDataKey", "kms:DescribeKey"),
     users=no_more,
 )
-"""Always a customer's key, because the operator creates no keys outside the deployment's region."""
+"""The customer always supplies this key, because the operator creates no keys outside the
+deployment's region."""
 SPECS = {spec.purpose: spec for spec in (*KEYS, COPIES)}
 
 

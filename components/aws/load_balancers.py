@@ -17,8 +17,8 @@ class LoadBalancerController(StrEnum):
 
 
 TARGET_GROUP = {"preserve_client_ip.enabled": "true", **DRAINING}
-"""Only for the AWS Load Balancer Controller. EKS's own refuses a Service that asks for draining,
-so our controller sets that there."""
+"""These attributes are only for the AWS Load Balancer Controller. EKS's own controller refuses a
+Service that asks for draining, so our controller sets that there."""
 
 
 def format_pairs(pairs: dict[str, str]) -> str:

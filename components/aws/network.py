@@ -48,7 +48,7 @@ class NetworkArgs:
     flow_logs: FlowLogTarget | None = None
     peers: tuple[PeerVpc, ...] = ()
     service_ports: tuple[int, ...] = SERVICE_PORTS
-    """Security groups of the peers may connect to these."""
+    """Security groups of the peers may connect to these ports."""
     tags_default_group: bool = True
     """The operator's role may not do this: permission to tag resources that it did not create
     would affect more than this group."""
@@ -59,7 +59,7 @@ class Network(pulumi.ComponentResource):
 
     vpc_id: pulumi.Output[str]
     private_subnet_ids: Mapping[str, pulumi.Output[str]]
-    """By zone."""
+    """The keys are zones."""
     public_subnet_ids: Mapping[str, pulumi.Output[str]]
     nat_addresses: Mapping[str, pulumi.Output[str]]
     """Public source addresses of the deployment, by zone."""

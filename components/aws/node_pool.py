@@ -59,7 +59,7 @@ class NodePool:
     replacement: UpdateStrategy = UpdateStrategy.DEFAULT
     labels: Mapping[str, str] = field(default_factory=dict)
     taints: tuple[Taint, ...] = ()
-    """The owner's, in addition to ours."""
+    """The owner's taints, which are added to ours."""
 
 
 class Sizing(StrEnum):
@@ -93,7 +93,7 @@ class NodeGroupArgs:
     version: pulumi.Input[str]
     role_arn: pulumi.Input[str]
     subnet_ids: Mapping[str, pulumi.Input[str]]
-    """By zone."""
+    """The keys are zones."""
     volume_key_arn: pulumi.Input[str]
     sizing: Sizing = Sizing.CONFIGURED
     after: tuple[pulumi.Resource, ...] = field(default=())

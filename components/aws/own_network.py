@@ -10,7 +10,7 @@ import pulumi
 class OwnNetworkArgs:
     vpc_id: pulumi.Input[str]
     private_subnet_ids: Mapping[str, pulumi.Input[str]]
-    """By zone."""
+    """The keys are zones."""
     public_subnet_ids: Mapping[str, pulumi.Input[str]] = field(default_factory=dict)
 
 
@@ -21,7 +21,7 @@ class OwnNetwork(pulumi.ComponentResource):
     private_subnet_ids: Mapping[str, pulumi.Output[str]]
     public_subnet_ids: Mapping[str, pulumi.Output[str]]
     nat_addresses: Mapping[str, pulumi.Output[str]]
-    """Always empty, because only the VPC's owner knows its egress addresses."""
+    """This is always empty, because only the VPC's owner knows its egress addresses."""
     peering_ids: Mapping[str, pulumi.Output[str]]
     endpoints: tuple[pulumi.Resource, ...]
 

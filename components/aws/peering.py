@@ -24,7 +24,7 @@ class PeerSide:
     security_group_ids: tuple[str, ...] = ()
     dns_resolution: bool = False
     source_security_group_ids: tuple[str, ...] = ()
-    """Of brokers and databases, which admit the deployment's VPC on `source_ports`."""
+    """These groups of brokers and databases admit the deployment's VPC on `source_ports`."""
     source_ports: tuple[PortRange, ...] = ()
 
 

@@ -22,7 +22,7 @@ class PodIdentitiesArgs:
     cluster_name: pulumi.Input[str]
     features: frozenset[RoleFeature]
     role_arns: Mapping[str, pulumi.Input[str]]
-    """By role name suffix."""
+    """The keys are role name suffixes."""
 
 
 class PodIdentities(pulumi.ComponentResource):

@@ -23,7 +23,7 @@ class PrivateLinkArgs:
     acceptance_required: bool = True
     accepted_endpoints: tuple[str, ...] = ()
     supported_regions: tuple[str, ...] = ()
-    """In addition to the deployment's region."""
+    """These regions are supported in addition to the deployment's own."""
     dns_verified: bool = False
     """The DNS record exists, so that AWS can verify it."""
 

@@ -23,7 +23,7 @@ OWN = (BucketPurpose.DATA, BucketPurpose.BACKUP, BucketPurpose.MONITORING)
 
 @dataclass(frozen=True, kw_only=True)
 class Replica:
-    """Where backups are copied to."""
+    """The destination to which backups are copied."""
 
     region: str
     key_arn: pulumi.Input[str]
@@ -45,7 +45,7 @@ class StorageArgs:
     backup_archive_days: int | None = None
     backup_lock_days: int | None = None
     access_log_days: int | None = None
-    """None to disable access logs."""
+    """None disables access logs."""
     vpc: OnlyFromVpc | None = None
     replica: Replica | None = None
 

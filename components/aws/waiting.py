@@ -7,7 +7,7 @@ import pulumi
 
 
 def once(value: pulumi.Output[str], there: Iterable[pulumi.Output[Any]]) -> pulumi.Output[str]:
-    """`value`, available after everything in `there`."""
+    """Returns `value` once every output in `there` has resolved."""
     return pulumi.Output.all(value, *there).apply(_first)
 
 

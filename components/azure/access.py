@@ -29,7 +29,7 @@ class Access(pulumi.ComponentResource):
 
     client_ids: Mapping[str, pulumi.Output[str]]
     principal_ids: Mapping[str, pulumi.Output[str]]
-    """Both by suffix."""
+    """The keys of both mappings are identity suffixes."""
 
     def __init__(
         self, name: str, args: AccessArgs, opts: pulumi.ResourceOptions | None = None

@@ -26,7 +26,7 @@ CILIUM = PodNetwork(matches_by_address=False, node_dns_cidrs=("169.254.10.0/24",
 STORAGE_CLASSES = {"PremiumV2_LRS": "premium-v2", "Premium_LRS": "premium"}
 SERVICE = "service.beta.kubernetes.io/azure-"
 IDLE_TIMEOUT_MINUTES = 30
-"""Instead of 4. The proxy's keep-alives prevent it for clients that are still there."""
+"""The default is 4. The proxy's keep-alives prevent the timeout for connected clients."""
 LINK_NAT_ADDRESSES = 2
 
 
@@ -64,7 +64,7 @@ def storage_class(disk_type: str, encryption_set: pulumi.Input[str] | None) -> S
 
 
 def private_address(nodes: IPv4Network) -> str:
-    """The last one of the subnet, because nodes get theirs from the beginning."""
+    """Returns the subnet's last usable address, because nodes get theirs from the beginning."""
     return str(nodes[-2])
 
 

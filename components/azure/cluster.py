@@ -26,7 +26,8 @@ from clickhouse_byoc.permissions.azure.roles import Role
 DNS_SERVICE_OFFSET = 10
 VERSIONS = ["kubernetesVersion", "defaultNodePool.orchestratorVersion"]
 SET_BY_OTHERS = ["upgradeOverride", "microsoftDefender", "azurePolicyEnabled", "omsAgent"]
-"""An upgrade in the portal leaves the first, which cannot be removed. Policies add the rest."""
+"""An upgrade in the portal leaves `upgradeOverride`, which cannot be removed. Azure policies add
+the rest."""
 AUTOSCALER: containerservice.KubernetesClusterAutoScalerProfileArgsDict = {
     "balance_similar_node_groups": True,
     "expander": "least-waste",
@@ -38,11 +39,11 @@ AUTOSCALER: containerservice.KubernetesClusterAutoScalerProfileArgsDict = {
 @dataclass(frozen=True, kw_only=True)
 class Window:
     weekday: str
-    """Such as Sunday."""
+    """The day's name, such as Sunday."""
     start_hour_utc: int
     hours: int
     exclusions: tuple[tuple[date, date], ...] = ()
-    """First and last days."""
+    """Each pair is the first and the last day of an exclusion."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -60,11 +61,11 @@ class ClusterArgs:
     pods: IPv4Network
     services: IPv4Network
     api_allowed_cidrs: tuple[IPv4Network, ...] = ()
-    """Empty for a private cluster."""
+    """An empty list makes the cluster private."""
     identity: Identity
     node_identity: Identity
     places: Places
-    """Where these two get their roles."""
+    """The resources on which these two identities get their roles."""
     disk_key: DiskKey | None = None
     pools: Sequence[NodePool]
     """The first one is the default pool."""
@@ -82,7 +83,7 @@ class Cluster(pulumi.ComponentResource):
     endpoint: pulumi.Output[str]
     issuer: pulumi.Output[str]
     kubeconfig: pulumi.Output[str]
-    """Has no credential."""
+    """The kubeconfig contains no credentials."""
 
     def __init__(
         self, name: str, args: ClusterArgs, opts: pulumi.ResourceOptions | None = None

@@ -19,10 +19,11 @@ class PeeringArgs:
     name: str
     network: pulumi.Input[str]
     ranges: Sequence[str]
-    """Of this network. The other side learns of a new one only when it is synchronized."""
+    """The address ranges of this network. The peer learns of a new one only when it is
+    synchronized."""
     peer: str
     peer_provider: pulumi.ProviderResource | None = None
-    """For the peer's subscription; None if its owner creates that side."""
+    """The provider for the peer's subscription, or None if the peer's owner creates that side."""
 
 
 class Peering(pulumi.ComponentResource):
@@ -62,12 +63,12 @@ class Peering(pulumi.ComponentResource):
 class EndpointArgs:
     group: Group
     private_address: str | None
-    """None for the public endpoint, which reserves an address."""
+    """The value is None for the public endpoint, which reserves an address."""
     hosts: tuple[str, ...] = ()
     dns_zone: str | None = None
     """Resource ID of the zone for the records of the hosts; None to create none."""
     dns_provider: pulumi.ProviderResource | None = None
-    """For the zone's subscription."""
+    """The provider for the DNS zone's subscription."""
 
 
 class Endpoint(pulumi.ComponentResource):

@@ -30,7 +30,7 @@ class KeyPurpose(StrEnum):
 
 
 class Key(NamedTuple):
-    """Both are without a version, so that users of the key follow its rotation."""
+    """The ID and the URL have no version, so that users of the key follow its rotation."""
 
     id: pulumi.Input[str]
     url: pulumi.Input[str]
@@ -57,10 +57,10 @@ class EncryptionArgs:
     own_keys: Mapping[KeyPurpose, pulumi.Input[str]] = field(default_factory=dict)
     """Resource IDs of the customer's keys."""
     user: Identity | None
-    """Through which accounts use their key."""
+    """The identity through which storage accounts use their key."""
     grants_own_keys: bool = True
     officers: Mapping[str, Principal] = field(default_factory=dict)
-    """Who may manage the keys. Even the subscription's Owner needs a role for that."""
+    """These principals may manage the keys. Even the subscription's Owner needs a role for that."""
     nodes_subnet: pulumi.Input[str]
     allowed_cidrs: tuple[IPv4Network, ...] = ()
     rotation_days: int = 365
@@ -141,8 +141,9 @@ class Encryption(pulumi.ComponentResource):
         return UsableKey(key.url, user.id, roles)
 
     def _for_disks(self, key: Key) -> DiskKey:
-        """The set gets an identity of its own, because Premium SSD v2 takes others only as a
-        preview. A key's owner, however, can give a role only to one that exists in advance."""
+        """The disk encryption set gets its own identity, because Premium SSD v2 supports others
+        only as a preview feature. A key's owner, however, can only grant a role to an existing
+        identity."""
         name, group, user = f"{self._name}-disks", self._args.group, self._args.user
         identity: compute.DiskEncryptionSetIdentityArgsDict = {"type": "SystemAssigned"}
         if not (may_grant := self._may_grant(KeyPurpose.VOLUMES)):
@@ -160,7 +161,7 @@ class Encryption(pulumi.ComponentResource):
         if not may_grant:
             return DiskKey(created.id, ())
         role = Role.KEY_VAULT_CRYPTO_SERVICE_ENCRYPTION_USER
-        # Through the ID, because a preview may have the identity without its principal.
+        # Wait for the ID, because a preview may have the identity without its principal.
         principal = Principal(created.id.apply(lambda _: created.identity.principal_id))
         granted = assign_role(name, group.scope, principal, role, on=key.id, parent=self)
         return DiskKey(created.id, (granted,))

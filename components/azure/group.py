@@ -38,5 +38,5 @@ class Group:
 
 
 def named_child(parent: pulumi.Resource, *after: pulumi.Resource) -> pulumi.ResourceOptions:
-    """For a resource with a fixed name, which cannot exist twice."""
+    """Returns options for a resource with a fixed name, which cannot exist twice."""
     return pulumi.ResourceOptions(parent=parent, depends_on=after, delete_before_replace=True)

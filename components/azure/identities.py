@@ -20,7 +20,7 @@ Places = Mapping[Place, Mapping[str, pulumi.Input[str]]]
 class Principal(NamedTuple):
     object_id: pulumi.Input[str]
     type: str | None = "ServicePrincipal"
-    """With it, Azure accepts a principal that is too new to be found in Entra ID."""
+    """Given the type, Azure accepts a principal that is too new to be found in Entra ID."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -36,7 +36,7 @@ class IdentitiesArgs:
     group: Group
     definitions: Sequence[DeploymentIdentity]
     is_operated: bool = False
-    """Then the onboarding has created those that may need roles outside the group."""
+    """If true, the onboarding has created the identities that may need roles outside the group."""
 
 
 class Identities(pulumi.ComponentResource):
@@ -81,7 +81,7 @@ class WorkloadIdentityArgs:
     identity: Identity
     places: Places
     issuer: pulumi.Input[str]
-    """Of the cluster's tokens."""
+    """The issuer of the cluster's tokens."""
 
 
 class WorkloadIdentity(pulumi.ComponentResource):
@@ -134,7 +134,8 @@ def assign_role(
     parent: pulumi.Resource,
     condition: str | None = None,
 ) -> authorization.Assignment:
-    """Azure names the role below the subscription of `on`; any other would show as a change."""
+    """Azure reports the role's ID below the subscription of `on`; any other ID would show as a
+    change."""
     return authorization.Assignment(
         name,
         name=pulumi.Output.all(on, role.value, principal.object_id).apply(assignment_name),

@@ -14,7 +14,7 @@ from clickhouse_byoc.components.kubernetes.server_accounts import create_server_
 @dataclass(frozen=True, kw_only=True)
 class CertManagerArgs:
     client_id: pulumi.Input[str]
-    """Of the identity that may change the DNS zone."""
+    """The client ID of the identity that may change the DNS zone."""
 
 
 class CertManager(pulumi.ComponentResource):
@@ -30,7 +30,7 @@ class CertManager(pulumi.ComponentResource):
 class ServerAccountsArgs:
     deployment: Deployment
     client_ids: Mapping[str, pulumi.Input[str]]
-    """By warehouse."""
+    """The keys are warehouse names."""
     after: tuple[pulumi.Resource, ...] = ()
     """Resources that must exist first: `Platform.foundation`."""
 

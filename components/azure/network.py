@@ -12,7 +12,7 @@ from clickhouse_byoc.components.azure.group import Group, named_child
 NODES, API, LINK = "nodes", "api", "private-link"
 ZONES = ["1", "2", "3"]
 SERVICE_ENDPOINTS = ["Microsoft.KeyVault", "Microsoft.Storage"]
-"""Through these, the firewalls of accounts and vaults recognize the nodes' subnet."""
+"""These endpoints let the firewalls of storage accounts and vaults recognize the nodes' subnet."""
 NAT_IDLE_TIMEOUT_MINUTES = 20
 """By default, the gateway forgets a connection that waits 4 minutes for a query's result."""
 AKS_DELEGATION: network.SubnetDelegationArgsDict = {
@@ -26,11 +26,11 @@ AKS_DELEGATION: network.SubnetDelegationArgsDict = {
 
 @dataclass(frozen=True, kw_only=True)
 class Subnets:
-    """The deployment's own, or the customer's."""
+    """The subnets in use, whether the deployment's own or the customer's."""
 
     network: pulumi.Input[str]
     ids: Mapping[str, pulumi.Input[str]]
-    """By NODES, API and, if there is one, LINK."""
+    """The keys are NODES, API and, if there is one, LINK."""
     nat_addresses: tuple[pulumi.Output[str], ...] = ()
     egress: tuple[pulumi.Resource, ...] = field(default=())
     """Nodes can start only after these."""
@@ -40,7 +40,7 @@ class Subnets:
 class NetworkArgs:
     group: Group
     ranges: Mapping[str, IPv4Network]
-    """By NODES, API and optionally LINK."""
+    """The keys are NODES, API and optionally LINK."""
     nat_addresses: int = 1
     nat_sku: str = "StandardV2"
 

@@ -9,8 +9,8 @@ import pulumi
 from clickhouse_byoc.components.kubernetes.names import POOL_LABEL, Pool
 
 DRAIN_TIMEOUT_MINUTES = 150
-"""For one node: enough for two replicas of a service in turn, whose queries have an hour to finish.
-When the time is up, the upgrade stops."""
+"""The limit applies to each node. It is enough for two replicas of a service in turn, whose queries
+have an hour to finish. When the time is up, the upgrade stops."""
 TIMEOUTS = pulumi.CustomTimeouts(create="3h", update="24h", delete="24h")
 """Pools are created in turn. By default, the provider gives up an update or a deletion before one
 node has used its drain timeout."""
@@ -29,7 +29,7 @@ class NodePool:
     max_surge: int = 1
     labels: Mapping[str, str] = field(default_factory=dict)
     taints: tuple[str, ...] = ()
-    """The owner's, as key=value:Effect."""
+    """The owner's taints, as key=value:Effect."""
 
     @property
     def all_taints(self) -> list[str]:
@@ -41,10 +41,11 @@ class NodePool:
 def pool_settings(
     pool: NodePool, subnet: pulumi.Input[str], version: pulumi.Input[str], tags: Mapping[str, str]
 ) -> dict[str, Any]:
-    """What the cluster's default pool and the others have in common.
+    """Returns the settings that the cluster's default pool and the others share.
 
-    There is no temporary_name_for_rotation: with it, the provider answers a new size by deleting
-    the nodes without draining them. Ephemeral OS disks would not follow a key's rotation."""
+    There is no temporary_name_for_rotation: with it, the provider applies a new size by deleting
+    the nodes without draining them. Ephemeral OS disks would not follow a key's rotation.
+    """
     return {
         "name": pool.name,
         "vm_size": pool.vm_size,

@@ -34,7 +34,7 @@ class Bucket(NamedTuple):
 class StorageArgs:
     group: Group
     key: UsableKey | None
-    """None for Microsoft's keys."""
+    """None selects Microsoft-managed keys."""
     guarded: bool
     nodes_subnet: pulumi.Input[str]
     allowed_cidrs: tuple[IPv4Network, ...] = ()
@@ -44,7 +44,7 @@ class StorageArgs:
     backup_cool_days: int | None = None
     metrics_days: int
     warehouses: tuple[str, ...] = ()
-    """Those with containers of their own."""
+    """The warehouses that have their own containers."""
 
 
 class Storage(pulumi.ComponentResource):
@@ -95,7 +95,7 @@ class Storage(pulumi.ComponentResource):
             min_tls_version="TLS1_2",
             network_rules={
                 "default_action": "Deny",
-                "bypasses": ["AzureServices"],  # lifecycle management is one of them
+                "bypasses": ["AzureServices"],  # lifecycle management is such a service
                 "ip_rules": list(ip_rules(args.allowed_cidrs)),
                 "virtual_network_subnet_ids": [args.nodes_subnet, *args.allowed_subnets],
             },
@@ -125,7 +125,8 @@ class Storage(pulumi.ComponentResource):
         return Bucket(container.id, account.name, container.name, account.id)
 
     def _expire(self, purpose: BucketPurpose, days: int, cool_days: int | None = None) -> None:
-        """By the time of the last write, which is an object's age on the other clouds."""
+        """Expires blobs by the time of their last write, which is an object's age on the other
+        clouds."""
         storage.ManagementPolicy(
             f"{self._name}-{purpose.value}",
             storage_account_id=self._accounts[purpose].id,

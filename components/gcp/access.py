@@ -25,7 +25,7 @@ class Access(pulumi.ComponentResource):
     """Principals of the operator impersonate these accounts, so there are no keys."""
 
     emails: Mapping[str, pulumi.Output[str]]
-    """By ID."""
+    """The keys are account IDs."""
     services: tuple[pulumi.Resource, ...]
     """Google's APIs, which everything else in the project must wait for."""
 

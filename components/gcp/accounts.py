@@ -39,7 +39,8 @@ class Accounts(pulumi.ComponentResource):
     """Accounts have no keys: nodes and pods get short-lived tokens."""
 
     emails: Mapping[str, pulumi.Output[str]]
-    """By suffix. Known only after the account has its roles in the project."""
+    """The keys are account suffixes. An email resolves only after the account has its project
+    roles."""
 
     def __init__(
         self, name: str, args: AccountsArgs, opts: pulumi.ResourceOptions | None = None
@@ -87,13 +88,13 @@ class GrantsArgs:
     scope: Scope
     features: frozenset[Needs]
     emails: Mapping[str, pulumi.Input[str]]
-    """Of the service accounts, by suffix. Pods without one get their roles directly."""
+    """The emails of the service accounts, by suffix. Pods without one get their roles directly."""
     bucket_names: Mapping[BucketPurpose, pulumi.Input[str]]
     dns_zone: pulumi.Input[str] | None = None
     workload_pool: pulumi.Input[str]
-    """From the cluster, because the pool exists with the first cluster of a project."""
+    """This comes from the cluster, because the pool exists only once the project has a cluster."""
     project_number: pulumi.Input[str] | None = None
-    """Only needed for pods that get their roles directly."""
+    """This is only needed for pods that get their roles directly."""
 
 
 class Grants(pulumi.ComponentResource):
@@ -164,14 +165,14 @@ class Grants(pulumi.ComponentResource):
 
 
 def pod(pool: pulumi.Input[str], user: KubernetesAccount) -> pulumi.Output[str]:
-    """Pods as those who act as a service account."""
+    """Returns the IAM member under which pods impersonate a service account."""
     return pulumi.Output.concat("serviceAccount:", pool, f"[{user.namespace}/{user.name}]")
 
 
 def principal(
     project_number: pulumi.Input[str], pool: pulumi.Input[str], user: KubernetesAccount
 ) -> pulumi.Output[str]:
-    """Pods under their own name, for roles that are granted directly."""
+    """Returns the pods' own IAM principal, for roles that are granted directly."""
     return pulumi.Output.concat(
         "principal://iam.googleapis.com/projects/",
         project_number,

@@ -18,7 +18,7 @@ class EndpointArgs:
     exposure: str
     """public or private."""
     subnetwork: pulumi.Input[str] | None = None
-    """For a private address."""
+    """Set this for a private address."""
     hosts: tuple[str, ...] = ()
     dns_zone: pulumi.Input[str] | None = None
     """Zone for the records of the hosts; None to create none."""

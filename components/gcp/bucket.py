@@ -13,7 +13,7 @@ from clickhouse_byoc.permissions.names import BucketPurpose
 
 DAY_S = 24 * 60 * 60
 DELETE_NONCURRENT = {"action": {"type": "Delete"}, "condition": {"days_since_noncurrent_time": 1}}
-"""Cloud Storage waits with this until the lock of a version has ended."""
+"""Cloud Storage applies this rule to a version only after its lock has expired."""
 
 
 class Removal(StrEnum):
@@ -39,7 +39,7 @@ class BucketArgs:
     labels: Labels
     purpose: BucketPurpose
     warehouse: str | None = None
-    """None if all warehouses share the bucket."""
+    """The value is None if all warehouses share the bucket."""
     key_name: pulumi.Input[str]
     lifecycle: Lifecycle
     removal: Removal

@@ -33,9 +33,9 @@ class CiAccounts(pulumi.ComponentResource):
     """Lets the jobs use the accounts, and the accounts use the state of the stacks."""
 
     emails: Mapping[str, pulumi.Output[str]]
-    """By purpose: preview and apply."""
+    """The keys are the purposes: preview and apply."""
     provider_name: pulumi.Output[str]
-    """With the number of the project, as pipelines need it."""
+    """The name contains the project number, as pipelines require."""
 
     def __init__(
         self, name: str, args: CiAccountsArgs, opts: pulumi.ResourceOptions | None = None

@@ -23,7 +23,7 @@ METADATA_SERVER = "169.254.169.254/32"
 """GKE's own server answers at this address, and gives a pod only its own identity."""
 IDENTITY_ANNOTATION = "iam.gke.io/gcp-service-account"
 METADATA_SERVER_PORTS = (8080,)
-"""Google asks for it, besides port 80, in network policies of Dataplane V2."""
+"""Google requires this port, besides 80, in network policies of Dataplane V2."""
 DATAPLANE_V2 = PodNetwork(dns_apps=("kube-dns", "node-local-dns"), matches_by_address=False)
 """New clusters have NodeLocal DNSCache, older ones do not. Changing that recreates all nodes, so
 the deployment leaves the choice to GKE and allows both."""

@@ -130,7 +130,7 @@ class Cluster(pulumi.ComponentResource):
             opts=pulumi.ResourceOptions(
                 parent=self,
                 depends_on=list(args.after),
-                # Only the first pool uses these, which is deleted at once.
+                # Only the first pool uses these, and it is deleted at once.
                 ignore_changes=["nodeConfig", "initialNodeCount"],
             ),
         )

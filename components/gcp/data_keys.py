@@ -1,4 +1,4 @@
-"""Who may use the key that encrypts the data keys of warehouses."""
+"""Grants access to the key that encrypts the data keys of warehouses."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass
@@ -18,7 +18,7 @@ from clickhouse_byoc.permissions.gcp.deployment import (
 class DataKeysArgs:
     project: str
     key_name: pulumi.Input[str] | None
-    """None if the owner of the key grants these roles."""
+    """The value is None if the owner of the key grants these roles."""
     opener: pulumi.Input[str]
     """Address of the only account that decrypts."""
     controller: pulumi.Input[str]

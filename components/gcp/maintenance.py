@@ -1,4 +1,4 @@
-"""When GKE may upgrade a cluster."""
+"""The maintenance policy, which defines when GKE may upgrade a cluster."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass

@@ -17,7 +17,7 @@ LAST_PRIORITY = 65534
 
 @dataclass(frozen=True, kw_only=True)
 class Subnet:
-    """Where a cluster stands. Names of ranges are those of the subnetwork's secondary ranges."""
+    """The network of a cluster. The ranges are names of the subnetwork's secondary ranges."""
 
     network: pulumi.Input[str]
     subnetwork: pulumi.Input[str]

@@ -39,7 +39,7 @@ class NodePool:
     max_unavailable: int = 0
     labels: Mapping[str, str] = field(default_factory=dict)
     taints: tuple[Taint, ...] = ()
-    """The owner's, in addition to ours."""
+    """The owner's taints, which are added to ours."""
     is_arm: bool = False
 
 

@@ -23,7 +23,7 @@ class OwnNetwork(pulumi.ComponentResource):
 
     subnet: Subnet
     nat_addresses: tuple[pulumi.Output[str], ...]
-    """Always empty, because only the network's owner knows its egress addresses."""
+    """This is always empty, because only the network's owner knows its egress addresses."""
     egress: tuple[pulumi.Resource, ...]
 
     def __init__(

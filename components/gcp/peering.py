@@ -16,7 +16,7 @@ class PeerFirewall:
     """Rules in the other network, which refuses all inbound connections by default."""
 
     prefix: str
-    """Of the deployment's resources."""
+    """The name prefix of the deployment's resources."""
     source_ranges: tuple[str, ...]
     destinations: tuple[Destination, ...]
 
@@ -28,7 +28,7 @@ class PeeringArgs:
     peer: str
     """Path of the other network, projects/.../global/networks/..."""
     both_sides: bool = False
-    """Otherwise the owner of the other network creates its side."""
+    """If false, the owner of the other network creates its side."""
     after: tuple[pulumi.Resource, ...] = ()
     """Peerings of the same network, which Google Cloud only changes one at a time."""
     firewall: PeerFirewall | None = None

@@ -15,7 +15,7 @@ class PrivateServiceConnectArgs:
     """Link of its forwarding rule."""
     accepted_projects: tuple[str, ...]
     connection_limit: int
-    """Endpoints of each project."""
+    """The maximum number of endpoints per project."""
     nat_subnetwork: pulumi.Input[str]
 
 

@@ -14,14 +14,14 @@ from clickhouse_byoc.components.kubernetes.server_accounts import create_server_
 class ServerAccountsArgs:
     deployment: Deployment
     warehouses: Mapping[str, pulumi.Input[str] | None]
-    """The service account that the servers of each act as; None if they get their roles
+    """Maps each warehouse to its servers' service account, or to None if they get roles
     directly."""
     after: tuple[pulumi.Resource, ...] = field(default=())
     """Resources that must exist first: `Platform.foundation`."""
 
 
 class ServerAccounts(pulumi.ComponentResource):
-    """Without permissions in the cluster, like those that the other warehouses share."""
+    """These accounts have no permissions in the cluster, like those that other warehouses share."""
 
     def __init__(
         self, name: str, args: ServerAccountsArgs, opts: pulumi.ResourceOptions | None = None

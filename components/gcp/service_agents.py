@@ -14,7 +14,7 @@ class KeyPurpose(StrEnum):
     BUCKETS = "buckets"
     VOLUMES = "volumes"
     TDE = "tde"
-    """For data keys. The deployment's own accounts use it, and no service of Google."""
+    """This key encrypts data keys. The deployment's own accounts use it; no Google service does."""
 
 
 DOMAINS = {

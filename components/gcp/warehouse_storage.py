@@ -27,7 +27,7 @@ PURPOSES = (BucketPurpose.DATA, BucketPurpose.BACKUP)
 class WarehouseStorageArgs:
     warehouse: str
     storage: StorageArgs
-    """As for the buckets that the other warehouses share."""
+    """The same settings as for the buckets that the other warehouses share."""
     user: KubernetesAccount
     """The account of its servers in the cluster."""
     controller: pulumi.Input[str]

@@ -54,5 +54,5 @@ def leave_defaults_open(
 
 
 def once_created(value: object, provider_id: str) -> object:
-    """A planned provider has the engine's placeholder as its ID, which the SDK takes for known."""
+    """A planned provider has the engine's placeholder as its ID, which the SDK treats as known."""
     return pulumi.UNKNOWN if provider_id == rpc.UNKNOWN else value

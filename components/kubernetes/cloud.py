@@ -28,7 +28,7 @@ class PodIdentity:
     annotations: "Mapping[ServiceAccount, Mapping[str, pulumi.Input[str]]]" = field(
         default_factory=dict
     )
-    """For clouds in which the service account names the identity of its pods."""
+    """These are for clouds in which the service account names the identity of its pods."""
     more_ports: tuple[int, ...] = ()
     """TCP ports of the agent besides 80."""
     labels: Mapping[str, str] = field(default_factory=dict)
@@ -61,7 +61,7 @@ class StorageClass:
 
     @property
     def faster(self) -> "dict[int, StorageClass]":
-        """By throughput in MiB/s."""
+        """Returns the faster storage classes, keyed by throughput in MiB/s."""
         return {
             mib_s: StorageClass(
                 name=f"{self.name}-{mib_s}",
@@ -83,7 +83,7 @@ class LoadBalancers:
     public: Mapping[str, str]
     private: Mapping[str, str]
     offered: Mapping[str, str] = field(default_factory=dict)
-    """For a load balancer that an endpoint service also offers to other networks."""
+    """The annotations of a load balancer that an endpoint service also offers to other networks."""
     proxy_protocol_from: tuple[str, ...] = ()
     """Networks of load balancers that hide the addresses of clients, and send them in a PROXY
     protocol header instead."""
@@ -102,7 +102,7 @@ class OwnSecret:
 
 @dataclass(frozen=True, kw_only=True)
 class Guest:
-    """For a cluster that the deployment has not created, and in which others run too."""
+    """Settings for a cluster that the deployment did not create and that it shares with others."""
 
     hosting: Hosting
     system_nodes: Placement = field(default_factory=Placement)
@@ -148,7 +148,7 @@ class ObjectStore:
     type: str
     """Name of the bucket type in Thanos."""
     bucket: "pulumi.Input[str] | None"
-    """None for a type that names its bucket in `settings`."""
+    """The value is None for a type that names its bucket in `settings`."""
     settings: Mapping[str, Any]
     """They may hold outputs."""
     environment: Mapping[str, str] = field(default_factory=dict)

@@ -74,7 +74,8 @@ class Deployment:
 
     @property
     def pull_secrets(self) -> list[dict[str, str]] | None:
-        """For service accounts. The API server adds them to every pod of the account."""
+        """Returns the pull secrets for service accounts. The API server adds them to each account's
+        pods."""
         return (self.cloud.guest and self.cloud.guest.pull_secrets) or None
 
     def __post_init__(self) -> None:

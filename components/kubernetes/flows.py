@@ -31,11 +31,11 @@ class Pods:
     namespace: Namespace
     app: str | None = None
     warehouse: str | None = None
-    """Only the pods of this warehouse."""
+    """If set, only the pods of this warehouse are selected."""
 
     @property
     def name(self) -> str:
-        """Of their network policy."""
+        """Returns the name of these pods' network policy."""
         return "-".join(filter(None, (self.app, self.warehouse))) or "all-pods"
 
 

@@ -71,14 +71,15 @@ AUTOSCALER_RELEASES = {"1.33": "v1.33.6", "1.34": "v1.34.5", "1.35": "v1.35.2", 
 """It contains the scheduler of one Kubernetes version, so it has a release for each."""
 
 VERSION_LABEL = "clickhouse-version"
-"""Of the namespace `clickhouse`. Without a prefix, because the provider splits ignored paths at
-every dot."""
+"""A label of the namespace `clickhouse`. It has no prefix, because the provider splits ignored
+paths at every dot."""
 FIRST_CLICKHOUSE, FIRST_PROMETHEUS = "26.9", "v3.14.0"
 """The defaults of all releases that did not write the label."""
 
 
 def kept_tags(labels: Mapping[str, str]) -> dict[ImageName, str]:
-    """For a deployment whose namespace `clickhouse` has these labels."""
+    """Returns the image tags to keep for a deployment whose namespace `clickhouse` has these
+    labels."""
     version = labels.get(VERSION_LABEL, FIRST_CLICKHOUSE)
     tags = {ImageName.CLICKHOUSE_SERVER: version, ImageName.CLICKHOUSE_KEEPER: version}
     if VERSION_LABEL not in labels:
@@ -94,8 +95,8 @@ def prometheus_after(tag: str) -> str:
 
 
 def autoscaler_release(kubernetes: str) -> str:
-    """For this version or the nearest older one, because the cloud may have upgraded a cluster
-    beyond the versions in this program."""
+    """Returns the release for this version or the nearest older one, because the cloud may have
+    upgraded a cluster beyond the versions in this program."""
     fitting = [each for each in AUTOSCALER_RELEASES if version_key(each) <= version_key(kubernetes)]
     return AUTOSCALER_RELEASES[max(fitting, key=version_key, default=min(AUTOSCALER_RELEASES))]
 

@@ -2,7 +2,8 @@
 first release, an account needs its own image: `byoc image build` and `byoc image push`."""
 
 VERSION = "0.3.0"
-"""That of the package. Each release needs its own, or an upgrade would not restart the programs."""
+"""The package's version. Each release needs its own, or an upgrade would not restart the
+programs."""
 CONTROL_IMAGE = ""
 CONTROL_GCP_IMAGE = ""
 CONTROL_AZURE_IMAGE = ""

@@ -22,7 +22,7 @@ def create_server_account(
     annotations: Mapping[str, pulumi.Input[str]],
     opts: pulumi.ResourceOptions,
 ) -> None:
-    """Without permissions in the cluster, like the one that the other warehouses share."""
+    """The account has no permissions in the cluster, like the one that other warehouses share."""
     account = server_account(warehouse)
     k8s.core.v1.ServiceAccount(
         f"{prefix}-{warehouse}",

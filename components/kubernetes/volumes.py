@@ -8,14 +8,14 @@ def config_map_volume(name: str, config_map: str) -> dict[str, Any]:
 
 
 def secret_volume(name: str, secret: str, *, optional: bool = False) -> dict[str, Any]:
-    """With `optional`, pods start without it and get its files once it exists."""
+    """With `optional`, pods start without the Secret and get its files once it exists."""
     source: dict[str, Any] = {"secret_name": secret}
     return {"name": name, "secret": source | ({"optional": True} if optional else {})}
 
 
 def account_token_volume(name: str) -> dict[str, Any]:
-    """The files with which clients of the API server log in, for pods in which not every
-    container may have them."""
+    """Returns a volume with the API server credentials, for pods in which only some containers may
+    have them."""
     sources: list[dict[str, Any]] = [
         {"service_account_token": {"path": "token", "expiration_seconds": 3607}},
         {

@@ -14,7 +14,7 @@ from clickhouse_byoc.components.kubernetes.names import Namespace, Priority, Ser
 
 @dataclass(frozen=True, kw_only=True)
 class Metrics:
-    """Where Prometheus scrapes a pod's metrics."""
+    """The endpoint at which Prometheus scrapes a pod's metrics."""
 
     port: int
     path: str = "/metrics"

@@ -95,7 +95,7 @@ def agent_workload(args: LogsArgs, document: str) -> Workload:
 
 
 def node_folder(mount: Mount, *, kind: str) -> dict[str, Any]:
-    """At the same path as on the node."""
+    """Returns a hostPath volume that the container mounts at the same path as on the node."""
     return {"name": mount.volume, "host_path": {"path": mount.path, "type": kind}}
 
 

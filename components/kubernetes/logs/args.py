@@ -18,7 +18,7 @@ class LogsArgs:
     """Whether Kubernetes events are stored as well."""
     await_workloads: bool = True
     readers: str | None = None
-    """As in `PlatformArgs`: who may read the objects of this layer."""
+    """This says who may read the objects of this layer, as in `PlatformArgs`."""
     after: tuple[pulumi.Resource, ...] = ()
     """Resources that must exist first: `Platform.foundation`."""
 

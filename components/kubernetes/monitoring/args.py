@@ -43,7 +43,7 @@ class EmailArgs:
     to: tuple[str, ...]
     sender: str
     server: str
-    """Name and port. The connection is always encrypted."""
+    """The server's host name and port. The connection is always encrypted."""
     user: str | None = None
     password: pulumi.Input[str] | None = None
 
@@ -53,11 +53,11 @@ class LongTermArgs:
     """Metrics in the monitoring bucket, if there is one."""
 
     retention: timedelta = timedelta(days=395)
-    """The one of the bucket."""
+    """The bucket's retention period."""
     full_resolution: timedelta | None = None
-    """After this time, only one sample per 5 minutes and per hour is kept. None to keep all."""
+    """After this time, only one sample per 5 minutes and per hour is kept. None keeps all."""
     downsampling: bool = True
-    """Also stores one sample per 5 minutes and per hour, for queries over months."""
+    """If true, one sample per 5 minutes and per hour is also stored, for queries over months."""
     compactor_volume_gib: int = 100
     """Must hold twice the samples of two weeks."""
     memory_gib: int = 1
@@ -88,7 +88,7 @@ class AlertmanagerArgs:
     webhook_url: pulumi.Input[str] | None = None
     """A secret."""
     operator_webhook_url: pulumi.Input[str] | None = None
-    """Of the operator, who gets the same alerts; a secret."""
+    """The webhook of the operator, who gets the same alerts. It is a secret."""
     email: EmailArgs | None = None
     volume_gib: int = 5
     replicas: int = 1
@@ -134,7 +134,7 @@ class MonitoringArgs:
     long_term: LongTermArgs = field(default_factory=LongTermArgs)
     alertmanager: AlertmanagerArgs = field(default_factory=AlertmanagerArgs)
     grafana: GrafanaArgs | None = field(default_factory=GrafanaArgs)
-    """None to not install Grafana."""
+    """None disables Grafana."""
     kube_state_metrics: bool = True
     telemetry: TelemetryArgs = field(default_factory=TelemetryArgs)
     await_workloads: bool = True

@@ -2,5 +2,6 @@
 
 
 def mebibytes(amount: int) -> str:
-    """In the form that the API server returns, so that a refresh shows no difference."""
+    """Formats the amount in the form that the API server returns, so that a refresh shows no
+    difference."""
     return f"{amount}Mi" if amount % 1024 else f"{amount // 1024}Gi"

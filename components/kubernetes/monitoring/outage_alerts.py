@@ -14,21 +14,21 @@ KEEPER_SERVES = (
     "(ClickHouseAsyncMetrics_KeeperIsLeader{app='clickhouse-keeper'}"
     " + ClickHouseAsyncMetrics_KeeperIsFollower)"
 )
-"""0 for a member that knows no live leader. Its metrics port still answers."""
+"""This is 0 for a member that knows no live leader. Its metrics port still answers."""
 VOTERS = "(min by (warehouse) (min_over_time(byoc_warehouse_keeper_voters[1m])) > 0)"
 """A new member counts after a minute, by when Prometheus has found it."""
 WITHOUT_EXPORTER = ' unless on () (up{job="pods", app="state-exporter"} == 1)'
-"""Then the pods that exist stand for what is wanted."""
+"""Without the exporter, the existing pods stand in for the desired state."""
 LEADERLESS = f"max by (warehouse) {KEEPER_SERVES} == 0"
 
 
 def by_service(series: str) -> str:
-    """Without the labels of the exporter's pod, which change when it is replaced."""
+    """Drops the labels of the exporter's pod, which change when it is replaced."""
     return f"max by (warehouse, service) ({series})"
 
 
 def held_for(series: str, length: timedelta) -> str:
-    """Like a duration of the alert, but it is not pending before. One sample may be missing."""
+    """Works like an alert's `for`, but with no pending phase. One sample may be missing."""
     seconds = int(length.total_seconds())
     samples = f"sum_over_time({by_service(series)}[{seconds}s:15s])"
     return f"{samples} >= {seconds // 15 - 1} and {by_service(series)} == 1"

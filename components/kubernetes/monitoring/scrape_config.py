@@ -175,7 +175,7 @@ def thanos_job() -> dict[str, Any]:
 
 
 def signer_job() -> dict[str, Any]:
-    """Without the label `app`, so that no rule takes it for a server."""
+    """The job omits the label `app`, so that no rule mistakes the signer for a server."""
     return {
         "job_name": SIGNER_CONTAINER,
         "kubernetes_sd_configs": [discovery("pod", [Namespace.CLICKHOUSE])],
@@ -188,7 +188,7 @@ def signer_job() -> dict[str, Any]:
 
 
 def kubelet_job(page: KubeletPage, *, verifies: bool) -> dict[str, Any]:
-    """Only series that rules and dashboards use, and only for our own pods."""
+    """Keeps only series that rules and dashboards use, and only for our own pods."""
     tls = {"ca_file": f"{TOKEN_FOLDER}/ca.crt"} if verifies else {"insecure_skip_verify": True}
     return {
         "job_name": page.job,

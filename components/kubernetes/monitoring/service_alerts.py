@@ -14,7 +14,8 @@ UNLESS_COPYING = " unless on (warehouse, service, replica) byoc_replica_copying 
 """A new replica is behind for as long as its copy takes, and has no clients meanwhile."""
 
 WRITES_PER_GIB_HOUR, READS_PER_WRITE = 2000, 14
-"""What costs the same at list prices, to within a fifth on every cloud."""
+"""At list prices, 2000 writes cost as much as one GiB-hour of memory, and 14 reads as much as one
+write. This holds to within a fifth on every cloud."""
 
 SERVICE_ALERTS = (
     Alert(

@@ -84,7 +84,7 @@ def create_role(
     name: RoleName,
     permissions: tuple[Permission, ...],
 ) -> pulumi.Resource:
-    """The controller binds it to the account of a session."""
+    """The controller binds this role to the account of a session."""
     role: pulumi.Resource = k8s.rbac.v1.Role(
         f"{children.prefix}-{name.name}-in-{name.namespace}",
         metadata=metadata(deployment, name.name, COMPONENT, namespace=Namespace(name.namespace)),

@@ -70,8 +70,8 @@ def create_activator(
 
 
 def activator_workload(deployment: Deployment, features: frozenset[Feature]) -> Workload:
-    """In the namespace of the services, because a Kubernetes Service only selects pods in its
-    own namespace."""
+    """The activator runs in the namespace of the services, because a Kubernetes Service only
+    selects pods in its own namespace."""
     container = control_container(
         deployment,
         APP,

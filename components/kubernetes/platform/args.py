@@ -52,8 +52,8 @@ class LoadBalancerArgs:
     hosts: tuple[str, ...] = ()
     """DNS names that external-dns points to it."""
     offered: bool = False
-    """Also offered by an endpoint service. Pulumi then always waits until the load balancer is
-    ready."""
+    """If true, an endpoint service also offers the load balancer, and Pulumi always waits until it
+    is ready."""
 
     def __post_init__(self) -> None:
         if not self.source_ranges:
@@ -165,7 +165,7 @@ class PlatformArgs:
     crds: tuple[Mapping[str, Any], ...]
     """CustomResourceDefinition documents of Warehouse and Service."""
     data_keys: KeyService | None = None
-    """None if warehouses cannot be encrypted."""
+    """The value is None if warehouses cannot be encrypted."""
     admission: tuple[AdmissionArgs, ...] = ()
     """Admission policies that apply to every user."""
     readers: str | None = None
@@ -175,7 +175,7 @@ class PlatformArgs:
     ingress: IngressArgs | None = None
     certificates: CertificatesArgs | IssuerArgs | None = None
     cluster_autoscaler: ClusterAutoscalerArgs | None = None
-    """None to only change the number of nodes through the stack."""
+    """With None, the number of nodes changes only through the stack."""
     autoscaling: Autoscaling = Autoscaling.APPLY
     releases: Mapping[str, date] = field(default_factory=dict)
     """ClickHouse versions that warehouses can be upgraded to, with their release dates."""

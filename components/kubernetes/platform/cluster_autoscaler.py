@@ -35,7 +35,8 @@ UNNEEDED = timedelta(minutes=10)
 """How long a node must be unused before it is removed, so that services that wake up can still
 use it."""
 PROVISIONED = timedelta(minutes=15)
-"""When a node that does not start counts as failed, and another node group is tried."""
+"""After this time, a node that has not started counts as failed, and another node group is
+tried."""
 
 
 def create_cluster_autoscaler(

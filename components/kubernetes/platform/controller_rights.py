@@ -267,7 +267,7 @@ ACCESS_RIGHTS = (
         for one in binding_rights(namespace)
     ),
 )
-"""For time-limited access."""
+"""The controller needs these rights to grant time-limited access."""
 
 TAILNET_RIGHTS = (
     *(
@@ -299,4 +299,4 @@ TAILNET_RIGHTS = (
         names=tuple(MONITORING_PORTS),
     ),
 )
-"""Only in deployments with a Tailscale router."""
+"""These rights are granted only in deployments with a Tailscale router."""

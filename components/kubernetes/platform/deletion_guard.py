@@ -22,7 +22,7 @@ GARBAGE_COLLECTOR = (
     "system:serviceaccount:kube-system:generic-garbage-collector",
     "system:kube-controller-manager",
 )
-"""It has the second name in a cluster whose controllers share one identity."""
+"""The collector has the second name in a cluster whose controllers share one identity."""
 
 
 def deletion_guards(

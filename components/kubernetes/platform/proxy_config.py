@@ -67,7 +67,7 @@ ENTRANCES = (
 
 @dataclass(frozen=True, kw_only=True)
 class FixedRoute:
-    """To a server of the deployment that is not a service."""
+    """A route to a server of the deployment that is not a service."""
 
     host: str
     address: str
@@ -100,7 +100,7 @@ class ProxyConfig:
 
     @property
     def proxy_header(self) -> str:
-        """Follows a line `bind`."""
+        """Returns the lines to append to a `bind` line."""
         if not self.proxy_protocol_from:
             return ""
         networks = " ".join(self.proxy_protocol_from)

@@ -12,7 +12,7 @@ from clickhouse_byoc.components.kubernetes.workload import Children
 
 READERS = "readers"
 SINGLE_ACCOUNT = re.compile(r".+@.+|[0-9a-f-]{36}")
-"""An address, or an object ID of Entra ID."""
+"""Matches an email address or an Entra ID object ID."""
 GET = {"get": "compares an object with its recorded state"}
 LIST = {"list": "a Deployment whose pods cannot be seen counts as unhealthy, which plans an update"}
 
@@ -77,7 +77,7 @@ LOG_READER_RIGHTS = (
     *drift_rights("networking.k8s.io", "networkpolicies", namespaces=LOGS),
     *drift_rights(RBAC, "roles", "rolebindings", namespaces=LOGS),
 )
-"""In the namespace that only exists if logs are collected."""
+"""These rights apply in the namespace that only exists if logs are collected."""
 
 
 def create_readers(
