@@ -17,7 +17,7 @@ from clickhouse_byoc.policies.rules import kubernetes_images
 def admission(
     stack: str, features: frozenset[Feature], project: Path | None = None
 ) -> tuple[AdmissionArgs, ...]:
-    """With the levels, parameters and exemptions in the project's policies/config.json."""
+    """Applies the levels, parameters and exemptions in the project's policies/config.json."""
     chosen = find_settings(settings.find_file(project) if project else None)
     rules = tuple(rules_of("kubernetes_"))
     found = admission_policies(rules, chosen, stack, [name.value for name in PERMANENT])

@@ -38,9 +38,10 @@ class CloudFacts:
     """The deployment's network and its peers."""
     data_keys: KeyService | None = None
     node_groups: NodeGroups | None = None
-    """None if no autoscaler is installed."""
+    """The value is None if no autoscaler is installed."""
     kubernetes_version: pulumi.Input[str] | None = None
-    """For the autoscaler. An existing cluster may run another version than a new one gets."""
+    """The autoscaler needs this. An existing cluster may run another version than a new one
+    gets."""
     largest_replica_gib: int | None = None
     """What the node groups can hold; None if it is not known."""
     dns_solver: DnsSolver | None = None
@@ -52,4 +53,4 @@ class CloudFacts:
     cert_manager: tuple[pulumi.Resource, ...] = ()
     """The resource that installs its custom resource definitions."""
     telemetry: TelemetryArgs = field(default_factory=TelemetryArgs)
-    """Where state and usage of services go."""
+    """The destinations of the services' state and usage data."""

@@ -53,7 +53,7 @@ class CloudSupport(Protocol[Config]):
         """The size of the operator's permissions in each phase, and in all of them."""
 
     def phase_identities(self, config: Config) -> PhaseIdentities | None:
-        """None unless the deployment is applied with an identity from an onboarding."""
+        """Returns None unless the deployment is applied with an identity from an onboarding."""
 
     def permission_reader(self) -> str:
         """A Python script that prints the permissions of the version in its working folder, as rows

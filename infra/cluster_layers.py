@@ -159,8 +159,8 @@ def metrics_endpoint(config: AnyConfig) -> MetricsEndpointArgs | None:
 
 
 def host_patterns(config: AnyConfig, offered: PrivateService | None) -> tuple[str, ...]:
-    """The first one has a DNS record at every load balancer combination, so it is advertised to
-    clients."""
+    """The first pattern has a DNS record with any combination of load balancers, so it is
+    advertised to clients."""
     endpoints, domain = config.endpoints, config.endpoints.domain
     public, private = f"{{service}}.{domain}", f"{{service}}-private.{domain}"
     first = (public, private) if endpoints.public_source_ranges else (private, public)

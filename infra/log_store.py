@@ -7,13 +7,13 @@ from clickhouse_byoc.infra.config.logs import LogsConfig
 from clickhouse_byoc.infra.config.warehouses import WarehouseConfig
 
 NOBODY = "127.0.0.1/32"
-"""As the only allowed network: clients cannot reach it through the load balancers."""
+"""When this is the only allowed network, clients cannot connect through the load balancers."""
 VOLUME_GIB = 20
-"""For metadata and cache; the lines are in object storage."""
+"""The volume holds metadata and cache; the log lines are in object storage."""
 
 
 def all_warehouses(config: AnyConfig) -> tuple[WarehouseConfig, ...]:
-    """Those of the stack file, and the log store if logs are collected."""
+    """Returns the stack file's warehouses, and the log store if logs are collected."""
     logs = config.monitoring.logs
     return (*config.warehouses, log_store(logs)) if logs.enabled else config.warehouses
 

@@ -1,4 +1,4 @@
-"""Where the layers of a deployment are in the tree of a stack's resources.
+"""Places the layers of a deployment in the tree of a stack's resources.
 
 The stack file's program puts them at the root. A `Deployment` component is their parent, and its
 name comes before theirs, so that several fit into one stack.
@@ -15,7 +15,8 @@ if TYPE_CHECKING:
     import pulumi
 
 SEPARATOR = "."
-"""Not a hyphen: prod-logs could then be a deployment, or the logs of the deployment prod."""
+"""A hyphen would be ambiguous: prod-logs could be a deployment, or the logs of the deployment
+prod."""
 Resource = Mapping[str, Any]
 
 

@@ -6,7 +6,7 @@ OPERATION = "BYOC_OPERATION"
 
 
 def is_removal() -> bool:
-    """Any step of `byoc destroy`."""
+    """Returns whether this run is any step of `byoc destroy`."""
     return OPERATION in os.environ
 
 

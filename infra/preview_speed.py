@@ -18,7 +18,8 @@ DEBUG = "BYOC_DEBUG"
 """Set it together with `pulumi preview --debug`, because the engine does not pass that option
 on."""
 SDK_CONSTRUCTORS = 3
-"""Those of Resource, of its subclass in the SDK, and of the resource's own class."""
+"""This counts the constructors of Resource, of its subclass in the SDK, and of the resource's own
+class."""
 
 
 def drop_debug_lines() -> None:

@@ -16,7 +16,7 @@ NO_PULUMI = (
 )
 
 COLLECT_LATE = {"GOGC": "off", "GOMEMLIMIT": "1GiB"}
-"""A short call ends before its garbage matters. Saves a sixth of its time."""
+"""A short call ends before garbage collection matters. This saves a sixth of its time."""
 
 
 def not_installed() -> OperationError:

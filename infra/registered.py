@@ -10,7 +10,7 @@ import pulumi
 @dataclass(frozen=True, kw_only=True)
 class Registered:
     outputs: Mapping[str, Any]
-    """Of the stack, or of the `Deployment` component."""
+    """The outputs of the stack, or of the `Deployment` component."""
     kubernetes: pulumi.ProviderResource
     before_warehouses: Sequence[pulumi.Resource]
     """Includes the controller, so that it still runs to clean up during a destroy."""

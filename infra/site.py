@@ -1,4 +1,4 @@
-"""Where a new deployment will be created: its account, region and network."""
+"""The site of a new deployment: its account, region and network."""
 
 from __future__ import annotations
 

@@ -37,11 +37,11 @@ class StackFacts:
     """ID of the customer's VPC. None: the deployment creates one."""
     private_subnets: tuple[str, ...]
     pod_ranges: tuple[str, ...] = ()
-    """Of an own network on Google Cloud."""
+    """The pod ranges of a customer's own network on Google Cloud."""
     host_project: str | None = None
-    """Of a shared VPC on Google Cloud."""
+    """The host project of a shared VPC on Google Cloud."""
     domain: str | None
-    """Without it, there are no load balancers."""
+    """Without a domain, there are no load balancers."""
     has_private_load_balancer: bool
     has_public_load_balancer: bool
     private_link_domain: str | None
@@ -142,12 +142,12 @@ FACTS: Mapping[Cloud, Callable[[Any], StackFacts]] = {
 
 
 def enclosing_range(nodes: IPv4Network, api: IPv4Network) -> IPv4Network:
-    """The range whose one half is that of the nodes, if it has the API server's too."""
+    """Returns the supernet of the nodes' range if it contains the API server's, else that range."""
     return nodes.supernet() if api.subnet_of(nodes.supernet()) else nodes
 
 
 def whole_range(network: NetworkConfig) -> IPv4Network:
-    """The range that the nodes, pods and Services fill together; else that of the nodes."""
+    """Returns the range that nodes, pods and Services fill together, or else the nodes' range."""
     ranges = (network.cidr, network.pods_cidr, network.services_cidr)
     first, *others = collapse_addresses(ranges)
     return network.cidr if others else first

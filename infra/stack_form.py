@@ -17,7 +17,7 @@ class StackForm:
     zone: str
     """The name of a zone, with {region} and {letter}."""
     regions: Mapping[str, str]
-    """Those that can hold a deployment, each with the letters of its zones."""
+    """The regions that can hold a deployment, each with the letters of its zones."""
     tools: tuple[str, ...]
     """Tools that have an onboarding template."""
     private_link: str
@@ -25,7 +25,7 @@ class StackForm:
     own_clients: Mapping[str, Any]
     """The value of that key for clients in the account itself, with {account}."""
     one_for_each_region: bool = True
-    """False if an account can have only one deployment of a name."""
+    """This is false if an account can have only one deployment of a name."""
     onboarding_access: frozenset[str] = frozenset()
     """Keys below `access` that a deployment's stack must not have."""
     check_ids: Callable[[Site], None] = lambda site: None

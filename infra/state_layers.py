@@ -84,7 +84,7 @@ class Resource:
 
     @property
     def counts(self) -> bool:
-        """False for the stack and its providers, which exist only in the engine."""
+        """Returns False for the stack and its providers, which exist only in the engine."""
         return self.type != STACK_TYPE and not self.type.startswith(PROVIDER_TYPE)
 
     def __str__(self) -> str:

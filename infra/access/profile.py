@@ -5,7 +5,7 @@ from typing import Any
 
 
 def profile(file: Path) -> dict[str, Any] | None:
-    """None if the program needs no profile, or if its configuration is invalid."""
+    """Returns None if the program needs no profile, or if its configuration is invalid."""
     from clickhouse_byoc.infra.clouds import support_of
     from clickhouse_byoc.infra.config import ConfigError, load_file
 

@@ -71,7 +71,7 @@ class PhaseIdentities:
     """The identities that an onboarding created for a deployment, and how to choose one."""
 
     names: Mapping[Phase, str]
-    """As a kubeconfig has them."""
+    """The names as they appear in a kubeconfig."""
     operating_access: Mapping[str, str]
     """The keys below `access` that make a run use the identity of the phase operate."""
     provisioning_keys: tuple[str, ...]

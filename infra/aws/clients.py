@@ -152,7 +152,7 @@ def endpoint(session: Any, environment: Environment, service: str) -> str | None
 
 
 def proxies_for(url: str, environment: Environment) -> dict[str, str]:
-    """By scheme; empty if the host is excluded."""
+    """Returns the proxies by URL scheme, or none if the host is excluded."""
     from urllib.request import proxy_bypass_environment  # type: ignore[attr-defined]
 
     def value(name: str) -> str:

@@ -64,7 +64,7 @@ def with_roles(site: Site) -> Site:
 
 
 def can_assume(site: Site, external_id: str | None, environment: Environment) -> bool:
-    """Only a denial counts as no: an outage must not pass for a role that is guarded."""
+    """Only a denial counts as no: an outage must not be mistaken for a protected role."""
     from botocore.exceptions import BotoCoreError, ClientError
 
     try:

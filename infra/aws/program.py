@@ -74,7 +74,7 @@ def deploy(
 
 
 def onboard(config: AwsStackConfig) -> None:
-    """Only the access layer. The account's owner applies it and gives the role ARN to the
+    """Creates only the access layer. The account's owner applies it and gives the role ARN to the
     operator."""
     access = create_access(config, pulumi.ResourceOptions(providers=[aws_provider(config)]))
     pulumi.export("deployment", config.name)

@@ -101,8 +101,8 @@ def operator_phases(config: AwsStackConfig) -> frozenset[Phase]:
 
 
 def role_features(config: AwsStackConfig) -> frozenset[RoleFeature]:
-    """Only roles that the deployment uses. An onboarding stack creates all of them, because it
-    does not know the deployment."""
+    """Selects only the roles that the deployment uses. An onboarding stack creates all of them,
+    because it does not know the deployment."""
     if config.is_onboarding:
         asked = {
             RoleFeature.BACKUP_REPLICA: config.access.backup_replica_region is not None,

@@ -38,9 +38,10 @@ API_VERSIONS = {
     "microsoft.policyinsights": "2023-03-01",
     "microsoft.storage": "2023-05-01",
 }
-"""By resource provider, or by type where it differs from its provider."""
+"""The keys are resource providers, or resource types whose version differs from their
+provider's."""
 CORE_API_VERSION = "2021-04-01"
-"""For subscriptions, locations, resource groups and the registration of providers."""
+"""This version is for subscriptions, locations, resource groups and provider registration."""
 
 
 class ArmError(Exception):
@@ -65,7 +66,7 @@ class Arm:
         return self.call("GET", path, query=query)
 
     def find(self, path: str, query: Mapping[str, str] | None = None) -> Document | None:
-        """None if it does not exist."""
+        """Returns None if the resource does not exist."""
         try:
             return self.get(path, query)
         except ArmError as error:
@@ -92,7 +93,8 @@ class Arm:
         body: Document | None = None,
         query: Mapping[str, str] | None = None,
     ) -> Document:
-        """Only for calls that may be repeated. It does not wait for a long-running operation."""
+        """Use this only for calls that are safe to repeat. It does not wait for a long-running
+        operation."""
         parameters = httpx.QueryParams({"api-version": api_version(path), **(query or {})})
         return self.send(method, f"{path}?{parameters}", body)
 
@@ -137,14 +139,14 @@ def document_of(answer: httpx.Response) -> Document:
 def arm_in(
     environment: Environment, *, tenant: str | None = None, client_id: str | None = None
 ) -> Arm:
-    """With the environment's credentials, or as the identity `client_id` that trusts its OIDC
-    token. It signs in at the first call."""
+    """Returns a client with the environment's credentials, or acting as the identity `client_id`
+    that trusts its OIDC token. It signs in at the first call."""
     root = endpoint(RESOURCE_MANAGER, environment=environment)
     return client_of(root, Credential(MANAGEMENT_SCOPE, client_id, tenant, environment))
 
 
 def client_of(root: str, credential: Credential) -> Arm:
-    """Also for a vault, whose API has the same conventions."""
+    """The client also works for a vault, whose API has the same conventions."""
 
     def token() -> str:
         try:

@@ -23,7 +23,7 @@ from clickhouse_byoc.permissions.azure.names import ResourceId
 
 
 def ranges(config: AzureStackConfig) -> dict[str, IPv4Network]:
-    """Of the subnets."""
+    """Returns the address ranges of the subnets."""
     link = config.endpoints.private_link
     offered = {} if link is None else {LINK: link.cidr}
     return {NODES: config.network.cidr, API: config.network.api_cidr, **offered}

@@ -11,7 +11,7 @@ TOKEN_USER = "00000000-0000-0000-0000-000000000000"  # noqa: S105 - the user of 
 
 
 def refresh_token(registry: str, environment: Environment) -> str | None:
-    """None without Azure credentials that the registry accepts."""
+    """Returns None if there are no Azure credentials that the registry accepts."""
     try:
         token, _ = access_token(SCOPE, environment)
         form = {"grant_type": "access_token", "service": registry, "access_token": token}

@@ -61,13 +61,14 @@ def forbidden_changes(standing: Iterable[Resource], wanted: AzureStackConfig) ->
 
 
 def standing_cluster(held: Sequence[Resource]) -> Values:
-    """The program sees neither inputs nor taints, but a failed creation has nothing in it."""
+    """Ignores a cluster whose creation failed. The program sees neither inputs nor taints, but such
+    a cluster has nothing in it."""
     has_content = of_type(held, POOL) or of_type(held, STORAGE_CLASS)
     return first_values((each for each in held if has_content or "inputs" in each), CLUSTER)
 
 
 def place(held: Sequence[Resource], wanted: AzureStackConfig) -> Iterator[Problem]:
-    """Also for an onboarding, whose group would be replaced with the deployment in it."""
+    """Also checks an onboarding stack, whose group would be replaced with the deployment in it."""
     first = next(iter([*of_type(held, GROUP_TYPE), *of_type(held, IDENTITY)]), None)
     if first is None:
         return
@@ -134,7 +135,7 @@ def keys(held: Sequence[Resource], wanted: AzureStackConfig) -> Iterator[Problem
 
 
 def key_name(key: str) -> str:
-    """The same for its URL and its resource ID."""
+    """Returns the same name for a key's URL and for its resource ID."""
     vault, _, name = key.lower().rpartition("/keys/")
     return f"the key {name.partition('/')[0]} in {vault.rpartition('/')[2].partition('.')[0]}"
 

@@ -118,7 +118,7 @@ def create_layers(
 
 
 def create_group(config: AzureStackConfig, opts: pulumi.ResourceOptions) -> Group:
-    """With an operator, the onboarding has created it."""
+    """With an operator, the onboarding has already created the group."""
     of, tags = scope.scope(config), scope.tags(config)
     if config.access.is_operated:
         return Group(scope=of, name=of.group, tags=tags)
@@ -129,7 +129,8 @@ def create_group(config: AzureStackConfig, opts: pulumi.ResourceOptions) -> Grou
 
 
 def find_admins(config: AzureStackConfig, providers: Providers) -> dict[str, Principal]:
-    """Who gets roles for cluster and keys. An operator's identities have theirs already."""
+    """Returns the principals that get roles on the cluster and keys. An operator's identities have
+    theirs already."""
     if config.access.is_operated:
         return {}
     listed = (admin.split(":") for admin in config.access.admins)
@@ -144,7 +145,7 @@ def upper_first(word: str) -> str:
 
 
 def warehouse_suffix(warehouse: str) -> str:
-    """Of the identity of a warehouse that has its own buckets."""
+    """Returns the suffix of the identity of a warehouse that has its own buckets."""
     return f"{SERVER}-{warehouse}"
 
 

@@ -30,11 +30,12 @@ KINDS = {
     "vaults": VAULT,
     "userassignedidentities": "identity",
 }
-"""By the last part of the type, in an order in which they can be deleted. Other types go first."""
+"""The keys are the last parts of resource types, in an order in which they can be deleted. Other
+types are deleted first."""
 
 
 def scan(seen: Subscription, standing: Sequence[Mapping[str, Any]]) -> Scan:
-    """An operator can leave nothing but resources in the group and DNS records."""
+    """An operator can only leave behind resources in the group and DNS records."""
     searches: dict[str, Callable[[Subscription], Iterator[Orphan]]] = {
         "DNS record": find_records,
         "node pool": find_pools,
@@ -75,7 +76,7 @@ def orphan(kind: str, id_: str, why: str, command: str = "resource") -> Orphan:
 
 
 def listed(seen: Subscription, path: str) -> Iterator[Document]:
-    """Nothing if the parent does not exist."""
+    """Yields nothing if the parent does not exist."""
     try:
         yield from seen.arm.items(path)
     except ArmError as error:
@@ -154,7 +155,8 @@ def find_groups(seen: Subscription) -> Iterator[Orphan]:
 
 
 def rights(subscription: str) -> dict[str, Any]:
-    """For `az role definition create`. A list shows only the types that its caller may read."""
+    """Returns a role for `az role definition create`. A listing shows only the types that its
+    caller may read."""
     return {
         "Name": "clickhouse-byoc leftovers",
         "Description": "Finds what a deployment left behind. The built-in role Reader does too.",

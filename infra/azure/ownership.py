@@ -59,7 +59,7 @@ def claim_site(site: Site, environment: Environment) -> Site:
 
 
 def client_ids_of(site: Site, scope: Scope, identities: list[Document]) -> Mapping[str, str]:
-    """By phase, of those that are tagged for the site's organization."""
+    """Returns, by phase, the client IDs of the identities tagged for the site's organization."""
     tagged = {
         each["name"]: each["properties"]["clientId"]
         for each in identities

@@ -25,15 +25,16 @@ ABSENT = LookupResult(fate=LookupStatus.ABSENT)
 
 @dataclass(frozen=True, kw_only=True)
 class PendingKind:
-    """Texts are filled in from the inputs."""
+    """The strings are templates that are filled in from the inputs."""
 
     path: str
     id: str = ""
     """The ID that the provider records, if it is not the path."""
     link: tuple[str, str] | None = None
-    """For an association: the property of the resource at `path`, and the ID that it must hold."""
+    """For an association, this is the property of the resource at `path`, and the ID that it must
+    hold."""
     holds_data: bool = False
-    """Then it is never replaced, whatever its state."""
+    """If true, the resource is never replaced, whatever its state."""
 
 
 KINDS = {
@@ -99,7 +100,7 @@ def look_up_pending(creates: Sequence[Pending], seen: Subscription) -> dict[str,
 
 
 def subscription_for(pending: Pending, config: AzureStackConfig) -> str:
-    """A DNS zone or a peer may be in another one."""
+    """A DNS zone or a peer may be in another subscription."""
     inputs = pending.inputs
     parent = inputs.get("zoneName") or inputs.get("virtualNetworkName")
     for id_ in filter(None, (config.endpoints.dns_zone, *(p.network for p in config.peering))):
@@ -110,7 +111,7 @@ def subscription_for(pending: Pending, config: AzureStackConfig) -> str:
 
 
 def find_key(pending: Pending, subscription: Subscription) -> LookupResult:
-    """Its ID is the URL of its version, which only the vault knows."""
+    """A key's ID is the URL of its version, which only the vault knows."""
     client = subscription.vault(str(pending.inputs["keyVaultId"]).rpartition("/")[2])
     seen = client.find(f"/keys/{pending.inputs['name']}", VAULT_API)
     if seen is None or seen["key"]["kid"] in pending.recorded:
@@ -176,7 +177,7 @@ def earlier_stack(
 
 
 def creation_times(arm: Arm, group: str) -> dict[str, datetime]:
-    """By ID in lower case. Most types do not tell it themselves."""
+    """The keys are lower-case IDs. Most resource types do not report their own creation time."""
     listed = arm.items(f"{group}/resources", {"$expand": "createdTime"})
     moments = ((each["id"].lower(), optional_moment(each.get("createdTime"))) for each in listed)
     return {id_: moment for id_, moment in moments if moment}

@@ -20,9 +20,9 @@ FEATURES = pulumi_azure.ProviderFeaturesArgs(
     # The accounts admit only the nodes, and whoever applies has no role for their data.
     storage=pulumi_azure.ProviderFeaturesStorageArgs(data_plane_available=False),
 )
-"""Classes, because the SDK does not translate the keys of a dict for a provider."""
+"""These are classes, because the SDK does not translate the keys of a dict for a provider."""
 NO_LOOKUPS = pulumi_azure.ProviderEnhancedValidationArgs(locations=False, resource_providers=False)
-"""They need rights on the whole subscription."""
+"""These lookups would need rights on the whole subscription."""
 
 
 def azure_provider(
@@ -50,7 +50,7 @@ def azure_provider(
 
 
 class Providers:
-    """One for each subscription, created when it is first needed."""
+    """Holds one provider per subscription, each created on first use."""
 
     def __init__(
         self, config: AzureStackConfig, own: pulumi_azure.Provider, parent: pulumi.Resource | None

@@ -33,7 +33,7 @@ class Subscription:
 
     @cached_property
     def cluster(self) -> Document:
-        """Its properties; empty if it does not exist."""
+        """Returns the cluster's properties, which are empty if it does not exist."""
         found: Document = (self.arm.find(self.cluster_id) or {}).get("properties") or {}
         return found
 

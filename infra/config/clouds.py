@@ -12,7 +12,7 @@ from clickhouse_byoc.infra.config.section import Finding, Section
 from clickhouse_byoc.infra.config.stack import AwsStackConfig, Cloud
 
 CloudConfig: TypeAlias = AwsStackConfig | GcpStackConfig | AzureStackConfig
-"""Of a deployment that creates its own cluster."""
+"""The configuration of a deployment that creates its own cluster."""
 AnyConfig: TypeAlias = CloudConfig | KubernetesStackConfig
 Check = Callable[[Any], Iterator[Finding]]
 
@@ -52,6 +52,6 @@ def clouds_with(path: Path) -> tuple[CloudModel, ...]:
 
 
 def counterpart(path: Path, model: type[Section]) -> str | None:
-    """The key of `model` that means the same."""
+    """Returns the equivalent key of `model`."""
     same = (key for row in COUNTERPARTS if path[-1] in row.values() for key in row.values())
     return next((key for key in same if field_at(model, (*path[:-1], key))), None)

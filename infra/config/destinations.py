@@ -20,7 +20,7 @@ DESCRIPTION = (
 )
 LINK_LOCAL = IPv4Network("169.254.0.0/16")
 MAX_PORT_ENTRIES = 16
-"""For one address. The agent of AWS keeps 24 and drops the rest, and other rules need up to 8."""
+"""The limit per address. AWS's agent keeps 24 and drops the rest, and other rules need up to 8."""
 
 
 def _port(value: Any) -> int | str:
@@ -82,8 +82,8 @@ def destinations_of(config: "AnyConfig") -> tuple[Destination, ...]:
 def destinations_in(
     networks: Sequence[IPv4Network], config: "AnyConfig"
 ) -> tuple[Destination, ...]:
-    """The parts of destinations that are in these networks. An entry for the whole internet is not
-    meant for a peer."""
+    """Returns the parts of destinations that are in these networks. An entry for the whole internet
+    is not meant for a peer."""
     found = []
     for each in destinations_of(config):
         shared = (
@@ -115,7 +115,7 @@ def check_destinations(config: "AnyConfig") -> Iterator[Finding]:
 
 
 def ports_in(network: IPv4Network, destinations: tuple[Destination, ...]) -> set[PortRange]:
-    """A network also gets the ports of the wider ones."""
+    """A network also gets the ports of the networks that contain it."""
     return {
         ports
         for each in destinations

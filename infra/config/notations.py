@@ -13,11 +13,12 @@ UNITS = {
     "minutes": ("m", "min", "minute", "minutes"),
     "percent": ("%",),
 }
-"""By the end of a key's name. GB is not among them, because it is less than GiB."""
+"""The units that each suffix of a key's name accepts. GB is not among them, because it is less than
+GiB."""
 AMOUNT = re.compile(r"([0-9]{1,9})\s*([a-z%]+)")
 TIME = re.compile(r"([0-9]{1,2})((?::[0-9]{2}){0,2}) ?(am|pm)? ?(?:utc|z)?")
 VERSION_TAG = re.compile(r"[vV]([0-9].*?)(?:-stable|-lts)?")
-"""As kubectl prints it, and as ClickHouse tags a release."""
+"""Matches a version as kubectl prints it or as ClickHouse tags a release."""
 
 
 def split_list(text: str) -> list[str]:
@@ -32,7 +33,7 @@ def is_hour(key: str) -> bool:
 
 
 def full_hour(text: str) -> int | None:
-    """Of a time such as 06:00, 6:00 UTC or 6 am. None for anything else, such as 06:30."""
+    """Parses a time such as 06:00, 6:00 UTC or 6 am. Returns None for others, such as 06:30."""
     found = TIME.fullmatch(text.strip().lower())
     if found is None or found[2].strip(":0"):
         return None
@@ -43,7 +44,7 @@ def full_hour(text: str) -> int | None:
 
 
 def without_unit(text: str, key: str) -> int | str:
-    """Only the unit in the key's name: 8 GiB for memoryGib."""
+    """Strips only the unit that the key's name implies, as in 8 GiB for memoryGib."""
     found = AMOUNT.fullmatch(text.strip().lower())
     units = next((units for end, units in UNITS.items() if key.lower().endswith(end)), ())
     return int(found[1]) if found and found[2] in units else text

@@ -120,7 +120,8 @@ def check_ids(jobs: JobsConfig) -> Iterator[Finding]:
 
 
 def pipeline_notes(config: "AnyConfig") -> Iterator[str]:
-    """Only GitHub knows which form a repository uses. Enterprise Server never has the IDs."""
+    """Only GitHub knows which subject format a repository uses. Enterprise Server never has the
+    IDs."""
     jobs = getattr(config, "pipelines", None)  # an existing cluster has no onboarding
     if jobs is None or jobs.system is not CiSystem.GITHUB or jobs.ids is not None:
         return

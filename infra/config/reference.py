@@ -94,7 +94,7 @@ def rows() -> Iterator[Row]:
 
 
 def _merge_rows(section: list[Row]) -> Iterator[Row]:
-    """One row for the clouds that agree, at the place of the first."""
+    """Merges the rows of clouds that agree, at the position of the first."""
     same: dict[Row, list[Row]] = {}
     for row in section:
         same.setdefault(row._replace(cloud=EVERY, **_ignored_columns(row)), []).append(row)

@@ -79,9 +79,9 @@ def rewrite_validator(rewrite: Callable[[str], str]) -> BeforeValidator:
 
 
 AnyCase = rewrite_validator(str.lower)
-"""For values that are always lower-case."""
+"""Accepts any case for values that are always lower-case."""
 FinalDot = rewrite_validator(lambda name: name.removesuffix("."))
-"""For DNS names, which Route 53 and Cloud DNS show with one."""
+"""Strips the trailing dot that Route 53 and Cloud DNS show on DNS names."""
 
 DnsName = Annotated[
     str,

@@ -1,4 +1,4 @@
-"""When publishers stop fixing the versions that a deployment can run, and clouds retire APIs.
+"""End-of-support dates of the versions that a deployment can run, and of cloud APIs.
 
 docs/decisions/0088-end-of-support.md lists the sources and how to update the rows.
 """
@@ -24,7 +24,8 @@ IMAGES = {
     "haproxy": {"3.2": date(2030, 4, 1), "3.3": date(2027, 1, 1), "3.4": date(2031, 4, 1)},
     "prometheus": {"3.13": date(2027, 7, 31), "3.14": date(2026, 9, 30)},
 }
-"""By the last part of the repository. The publishers of the other images announce no dates."""
+"""Each key is the last part of a repository. The publishers of the other images announce no
+dates."""
 
 LTS_MONTHS = (3, 8)
 LTS_SUPPORT_MONTHS, MONTHLY_SUPPORT_MONTHS = 12, 3
@@ -59,7 +60,7 @@ class Retirement:
     """The cloud's key in KUBERNETES."""
     sdk: str
     sdk_version: str
-    """A release of the SDK whose provider no longer calls them."""
+    """A release of the SDK whose provider no longer calls the retired versions."""
 
     @property
     def end(self) -> SupportEnd:
@@ -87,7 +88,7 @@ def numbers_of(version: str) -> list[int]:
 
 
 def kubernetes_end(service: str, version: str) -> SupportEnd | None:
-    """None, as in the functions below, if the date is not known."""
+    """Returns None if the date is not known, as do the functions below."""
     branch = branch_of(version)
     day = KUBERNETES[service].get(branch)
     return SupportEnd(product=service, version=branch, day=day) if day else None

@@ -23,7 +23,7 @@ from clickhouse_byoc.infra.end_of_support.dates import (
 )
 
 MAX_AGE = timedelta(days=180)
-"""Of the tables, and so of the images whose publishers announce no dates."""
+"""The maximum age of the tables, and so of the images whose publishers announce no dates."""
 
 
 def main() -> int:

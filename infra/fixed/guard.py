@@ -19,8 +19,8 @@ from clickhouse_byoc.infra.nesting import find_components
 
 
 def problems(file: Path, resources: Iterable[Resource]) -> str | None:
-    """For a stack file, as one text. An invalid file is reported by the configuration check
-    instead."""
+    """Returns the refused changes of a stack file as one text. An invalid file is reported by the
+    configuration check instead."""
     try:
         wanted = load_file(file)
     except ConfigError:
@@ -41,8 +41,8 @@ def refused_changes(resources: Sequence[Resource], wanted: AnyConfig) -> tuple[P
 
 
 def other_stack(resources: Sequence[Resource], wanted: AnyConfig) -> Iterator[Problem]:
-    """Another program has none of the recorded resources: that of another cloud, of onboarding, or
-    one with the library."""
+    """Refuses a state that another program created: that of another cloud, of onboarding, or one
+    that uses the library. This program has none of its resources."""
     for component in find_components(resources):
         wrong = f"would delete the Deployment {name_of(component)}, which another program created"
         yield problem("name", wanted.name, wrong, "Use a stack of its own for this stack file")

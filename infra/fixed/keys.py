@@ -24,15 +24,15 @@ class RecordedKey:
     """A key that the deployment created, or one of the customer that is in use."""
 
     own: tuple[str, ...] = ()
-    """Empty for a created key. Otherwise the key that the stack file named, followed by the one
-    that was found in the cloud, which differs after a change by hand."""
+    """This is empty for a created key. Otherwise it holds the key that the stack file named,
+    followed by the one that was found in the cloud, which differs after a change by hand."""
 
 
 def recorded_keys(
     created: Iterable[Resource], named: Mapping[str, str], used: Mapping[str, str | None]
 ) -> dict[str, RecordedKey]:
-    """By purpose. `named` are the keys of the last deployment, and `used` those of resources that
-    exist. A customer's key that nothing uses yet can still be corrected."""
+    """Returns the keys by purpose. `named` are the keys of the last deployment, and `used` those of
+    resources that exist. A customer's key that nothing uses yet can still be corrected."""
     own = {
         purpose: RecordedKey(own=(named.get(purpose) or key, key))
         for purpose, key in used.items()

@@ -15,7 +15,7 @@ def problem(field: str, held: object, wrong: str, right: str) -> Problem:
 
 
 def mismatches(*fields: tuple[str, object, object]) -> Iterator[Problem]:
-    """Each has a key, its recorded value or None, and its value in the stack file."""
+    """Each field is a key, its recorded value or None, and its value in the stack file."""
     for field, held, now in fields:
         if held is not None and held != now:
             wrong = f"does not match the existing deployment, {held}"

@@ -16,8 +16,8 @@ from clickhouse_byoc.infra.fixed.state import (
 
 
 def late_separations(resources: Sequence[Resource], listed: Sequence[str]) -> Iterator[Problem]:
-    """Such a warehouse would keep the shared identity in silence. A name that an earlier release
-    accepted may stay in the list."""
+    """Reports existing warehouses that are newly listed: they would silently keep the shared
+    identity. A name that an earlier release accepted may stay in the list."""
     added = set(listed) - set(first_values(resources, STACK).get("warehouses") or ())
     for warehouse in map(values_of, of_type(resources, WAREHOUSE)):
         name = text_at(warehouse, "metadata", "name")

@@ -10,8 +10,8 @@ KUBERNETES_NAMESPACE = "kubernetes:core/v1:Namespace"
 DEFINITION = "kubernetes:apiextensions.k8s.io/v1:CustomResourceDefinition"
 
 Resource = Mapping[str, Any]
-"""Has `urn` and `type`. A running program sees only `outputs` beside them, and a resource that was
-adopted after an interruption has only `inputs`."""
+"""Every resource has `urn` and `type`. A running program sees only `outputs` beside them, and a
+resource that was adopted after an interruption has only `inputs`."""
 
 
 def of_type(resources: Iterable[Resource], type_: str) -> list[Resource]:
@@ -29,7 +29,7 @@ def values_of(resource: Resource) -> Mapping[str, Any]:
 
 
 def first_values(resources: Iterable[Resource], type_: str) -> Mapping[str, Any]:
-    """Empty if there is no resource of the type."""
+    """Returns an empty mapping if there is no resource of the type."""
     return next(map(values_of, of_type(resources, type_)), {})
 
 

@@ -4,7 +4,7 @@ from clickhouse_byoc.common.this_machine import is_on_this_machine
 from clickhouse_byoc.infra.environment import Environment
 
 ENDPOINT = "GOOGLE_CONTAINER_CUSTOM_ENDPOINT"
-"""The Pulumi provider reads it too."""
+"""The Pulumi provider reads this variable too."""
 
 
 def is_emulated(environment: Environment) -> bool:

@@ -27,7 +27,8 @@ ENDPOINTS = {
     "iamcredentials": ("IAM_CREDENTIALS", "https://iamcredentials.googleapis.com/v1/"),
     "serviceusage": ("SERVICE_USAGE", "https://serviceusage.googleapis.com/v1/"),
 }
-"""By service: its name in GOOGLE_..._CUSTOM_ENDPOINT, which the Pulumi provider reads too."""
+"""Maps each service to its default URL and to its name in GOOGLE_..._CUSTOM_ENDPOINT, which the
+Pulumi provider reads too."""
 USER_FILE = "application_default_credentials.json"
 MACHINE_NAME = Path("/sys/class/dmi/id/product_name")
 BUSY = (429, 500, 502, 503, 504)
@@ -56,7 +57,7 @@ class Google:
         return self.call("POST", service, path, json=body)
 
     def find(self, service: str, path: str, **query: Any) -> Mapping[str, Any] | None:
-        """None if it does not exist."""
+        """Returns None if the resource does not exist."""
         try:
             return self.get(service, path, **query)
         except GoogleError as error:
@@ -86,7 +87,7 @@ class Google:
 
 
 def google_in(environment: Environment, service_account: str | None = None) -> Google:
-    """With the environment's credentials, or those of a service account that it impersonates."""
+    """Uses the environment's credentials, or those of a service account that it impersonates."""
     try:
         from google.oauth2.credentials import Credentials
     except ImportError as error:
@@ -121,7 +122,7 @@ def session_of(credentials: Any) -> Any:
 
 
 def credentials_in(environment: Environment) -> Any:
-    """From the same sources, in the same order, as the Pulumi provider."""
+    """Uses the same sources, in the same order, as the Pulumi provider."""
     from google.oauth2.credentials import Credentials
 
     if token := environment.get("GOOGLE_OAUTH_ACCESS_TOKEN"):
@@ -142,7 +143,7 @@ def credentials_in(environment: Environment) -> Any:
 
 
 def metadata_host(environment: Environment) -> str | None:
-    """None outside Google Cloud, where a request would only wait for its timeout."""
+    """Returns None outside Google Cloud, where a request would only wait for its timeout."""
     if environment.get("NO_GCE_CHECK", "").lower() == "true":
         return None
     if host := environment.get("GCE_METADATA_HOST"):
@@ -154,7 +155,7 @@ def metadata_host(environment: Environment) -> str | None:
 
 
 def machine_token(host: str) -> str:
-    """Of the VM's service account, or of the pod's in GKE."""
+    """Returns a token of the VM's service account, or of the pod's in GKE."""
     import requests
 
     url = f"http://{host}/computeMetadata/v1/instance/service-accounts/default/token"

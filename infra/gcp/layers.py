@@ -143,7 +143,8 @@ def create_accounts(
     creators_of_nodes: Mapping[str, pulumi.Output[str]] | None = None,
     after: tuple[pulumi.Resource, ...] = (),
 ) -> Mapping[str, pulumi.Output[str]]:
-    """By suffix. Accounts of the onboarding stack are only named."""
+    """Returns the emails by suffix. Accounts of the onboarding stack are referenced, not
+    created."""
     of, features, identity = scope.scope(config), scope.features(config), config.access.pod_identity
     if scope.makes_accounts(config):
         args = AccountsArgs(

@@ -48,7 +48,8 @@ def is_cluster(item: Item, of: Scope) -> str | None:
 
 
 def is_account(item: Item, of: Scope) -> str | None:
-    """Only accounts of nodes, pods and warehouses. Those of onboarding have the same prefix."""
+    """Matches only accounts of nodes, pods and warehouses. The onboarding's accounts have the same
+    prefix."""
     suffixes = "|".join(account.suffix for account in DEPLOYMENT_ACCOUNTS)
     own = re.match(rf"{of.name}-({suffixes}|wh-[a-z2-7]{{6}})@", item["email"])
     return "has the deployment's name" if own else None
@@ -68,7 +69,7 @@ class LeftoverKind:
     permission: str
     aggregated: bool = False
     in_cluster: bool = False
-    """Whether there are none without the cluster."""
+    """Whether such resources exist only while the cluster does."""
 
 
 KINDS = (
@@ -193,7 +194,8 @@ KINDS = (
         remove="gcloud iam service-accounts delete {name}",
     ),
 )
-"""In the order of deletion: Google refuses to delete what another resource uses."""
+"""The kinds are listed in the order of deletion: Google refuses to delete what another resource
+uses."""
 
 
 def scan(config: GcpStackConfig, google: Google, standing: Sequence[Mapping[str, Any]]) -> Scan:
@@ -225,7 +227,6 @@ def find_orphans(kind: LeftoverKind, of: Scope, google: Google) -> Iterator[Orph
 
 
 def list_items(kind: LeftoverKind, of: Scope, google: Google) -> Iterator[Item]:
-    """All pages."""
     path = kind.path.format(
         place=f"projects/{of.project}",
         project=of.project,

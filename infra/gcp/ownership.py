@@ -22,7 +22,8 @@ REMEDY = (
 
 
 def claim_site(site: Site, environment: Environment) -> Site:
-    """Until the project is proven, its service account is used for this one request."""
+    """Until ownership of the project is proven, its service account is used only for this
+    request."""
     if not site.operators:
         refuse_own_credentials(site, "provisioning.operators")
     if not site.is_shared:

@@ -33,11 +33,11 @@ class PendingKind:
     recorded: str = ""
     """The ID that the provider records, if it differs."""
     within: str = ""
-    """The list that has it, if the API only has it as a part of something else."""
+    """The list that contains the resource, if the API only exposes it as part of another."""
     labels: str = "labels"
     is_reusable: bool = False
-    """Whether one of an earlier stack is adopted too, because it cannot be deleted and its
-    content is judged by itself."""
+    """Whether a resource left by an earlier stack is adopted too, because it cannot be deleted and
+    its content is checked separately."""
 
 
 KINDS = {
@@ -139,7 +139,7 @@ def find_pending(
 
 
 def normalize_inputs(pending: Pending) -> dict[str, Any]:
-    """The inputs, in which links to networks are paths, and other places are names."""
+    """Returns the inputs with networks and key rings as paths, and other links as plain names."""
     names = {**{k: v for k, v in pending.provider.items() if v}, **pending.inputs}
     for name, value in pending.inputs.items():
         if isinstance(value, str) and "projects/" in value:
@@ -159,8 +159,8 @@ def find_by_name(items: Iterable[Found], name: str) -> Found | None:
 def classify_resource(
     kind: PendingKind, pending: Pending, deployment: str, seen: Found, id_: str
 ) -> LookupResult:
-    """Names contain that of the deployment, and labels say it where there are some. `not_before`
-    is set if the engine has no record of the creation: then another stack has the same name."""
+    """Resource names contain the deployment's name, as do labels where they exist. `not_before` is
+    set if the engine has no record of the creation: then another stack has the same name."""
     label = (seen.get(kind.labels) or {}).get(DEPLOYMENT_TAG, deployment)
     if label != deployment:
         return LookupResult(

@@ -86,7 +86,7 @@ def deploy(
 
 
 def onboard(config: GcpStackConfig) -> None:
-    """Only the access layer. The project's owner applies it and gives the addresses of the
+    """Creates only the access layer. The project's owner applies it and gives the addresses of the
     accounts to the operator."""
     provider = gcp_provider(config)
     opts = pulumi.ResourceOptions(providers=[provider])
@@ -113,7 +113,8 @@ def onboard(config: GcpStackConfig) -> None:
 def create_admins(
     config: GcpStackConfig, layers: Layers, parent: pulumi.Resource | None
 ) -> Iterator[ClusterAdmins]:
-    """Only for the operator; an account of the project's owner has access already."""
+    """Creates bindings only for the operator; an account of the project's owner has access
+    already."""
     accounts = scope.cluster_admins(config)
     if accounts:
         first = kubernetes_provider(
@@ -171,8 +172,8 @@ def create_server_accounts(
     after: tuple[pulumi.Resource, ...],
     opts: pulumi.ResourceOptions,
 ) -> tuple[pulumi.Resource, ...]:
-    """They are kept until the warehouses are deleted, whose servers need their identity to the
-    end."""
+    """The accounts are kept until the warehouses are deleted, because servers need their identity
+    until then."""
     if not layers.warehouses:
         return ()
     args = ServerAccountsArgs(

@@ -20,8 +20,8 @@ def labels(config: GcpStackConfig) -> Labels:
 
 
 def features(config: GcpStackConfig) -> frozenset[Needs]:
-    """Only accounts that the deployment uses. An onboarding stack creates all of them, because it
-    does not know the deployment."""
+    """Selects only the accounts that the deployment uses. An onboarding stack creates all of them,
+    because it does not know the deployment."""
     if config.is_onboarding:
         return frozenset(Needs)
     chosen = {

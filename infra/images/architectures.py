@@ -48,7 +48,7 @@ def configuration(source: Store, image: Manifest) -> Json:
 
 
 def runs_on(image: Json) -> str:
-    """Empty for anything other than a Linux image."""
+    """Returns the architecture, or an empty string for anything other than a Linux image."""
     platform = image.get("platform", {})
     architecture: str = platform.get("architecture", "") if platform.get("os") == "linux" else ""
     return architecture

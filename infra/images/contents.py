@@ -65,7 +65,7 @@ def add_programs(folder: Path) -> None:
 
 
 def program_parts() -> dict[str, Path]:
-    """By their place in the image's folder. Pods start programs as `python -m control.NAME`."""
+    """The keys are paths in the image's folder. Pods start programs as `python -m control.NAME`."""
     parts = {f"{PACKAGE.name}/{name}": PACKAGE / name for name in PARTS}
     return parts | {"control": (PACKAGE / "control").resolve()}
 

@@ -66,7 +66,7 @@ class Recipe:
 
     name: str
     settings: Callable[[str], Settings]
-    """By version."""
+    """Returns the settings for a version."""
     fill: Callable[[Path, str, str], None]
     """Writes below the root folder, for a processor and a version of Python."""
 
@@ -125,7 +125,7 @@ def open_base(base: str) -> tuple[Store, str]:
 
 
 def bases(layout: Layout, found: Manifest) -> dict[str, Base]:
-    """By processor."""
+    """Returns the base images, keyed by architecture."""
     images = (
         [layout.manifest(each["digest"]) for each in found.document["manifests"]]
         if found.is_index

@@ -35,7 +35,8 @@ WANTED_IF: dict[ImageName, Callable[[AnyConfig], bool]] = {
     ImageName.OTEL_COLLECTOR: lambda config: config.monitoring.logs.enabled,
     ImageName.DEBEZIUM: lambda config: bool(config.destinations),
 }
-"""Always includes ClickHouse and the control image."""
+"""The conditions under which optional images are deployed. ClickHouse and the control image always
+are."""
 
 
 OF_CLOUD = {Cloud.GCP: GCP_IMAGES, Cloud.AZURE: AZURE_IMAGES}
@@ -44,7 +45,8 @@ PROCESSORS = {Architecture.X86: "amd64", Architecture.ARM: "arm64"}
 
 
 def chosen_images(config: AnyConfig, chosen: Mapping[str, str] | None = None) -> Mapping[str, str]:
-    """Those of the stack file, and the defaults of its cloud. `chosen` replaces platform.images."""
+    """Returns the stack file's images and the defaults of its cloud. `chosen` replaces
+    platform.images."""
     defaults = OF_CLOUD.get(config.cloud, {})
     own = config.platform.images if chosen is None else chosen
     return {name: image.reference for name, image in defaults.items()} | dict(own)
@@ -77,7 +79,7 @@ def sources_of(config: AnyConfig, registry: str) -> dict[ImageName, str]:
 
 
 def kept_versions(config: AnyConfig) -> dict[str, str]:
-    """The publisher's images in the versions that the stack file has, for those that a new release
+    """Returns the publisher's images in the stack file's versions, for images that a new release
     must not change or downgrade."""
     names = [ImageName.CLICKHOUSE_SERVER, ImageName.CLICKHOUSE_KEEPER]
     if "version" not in config.cluster.model_fields_set:

@@ -17,7 +17,8 @@ Resource = Mapping[str, Any]
 
 
 def find_resources(file: Path, environment: Mapping[str, str]) -> Sequence[Resource]:
-    """Those of the stack's state. None without a stack, or without a login to its backend."""
+    """Returns the resources in the stack's state, or none without a stack or a login to its
+    backend."""
     if not file.with_name("Pulumi.yaml").is_file():
         return ()
     words = ["stack", "export", "--stack", file.stem.removeprefix("Pulumi.")]
@@ -29,7 +30,8 @@ def find_resources(file: Path, environment: Mapping[str, str]) -> Sequence[Resou
 
 
 def with_kept_images(config: AnyConfig, resources: Sequence[Resource]) -> AnyConfig:
-    """As if the stack file named them. The images that it does name take precedence."""
+    """Adds the kept images as if the stack file named them. Those that it does name take
+    precedence."""
     kept = {name.value: reference({}, name, tag=tag) for name, tag in tags_of(config, resources)}
     platform = config.platform.model_copy(update={"images": kept | dict(config.platform.images)})
     return config.model_copy(update={"platform": platform})

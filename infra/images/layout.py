@@ -100,7 +100,7 @@ def name_of(image: Json) -> str:
 
 
 def full_name(name: str) -> str:
-    """With what container runtimes add to a name that has no registry."""
+    """Adds what container runtimes add to a name that has no registry."""
     first, slash, _ = name.partition("/")
     if not slash:
         return f"docker.io/library/{name}"

@@ -26,7 +26,7 @@ class Login(NamedTuple):
 
 
 def login(registry: str, env: Mapping[str, str]) -> Login | None:
-    """None for anonymous access."""
+    """Returns None for anonymous access."""
     if found := ecr.HOST.fullmatch(registry):
         return decode_login(ecr.token(found[2], env))
     if acr.HOST.fullmatch(registry) and (token := acr.refresh_token(registry, env)):

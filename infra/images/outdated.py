@@ -15,7 +15,8 @@ from clickhouse_byoc.infra.images.deployed import images_of
 LABEL = "org.opencontainers.image.version"
 NUMBERS = r"\d+\.\d+\.\d+"
 RELEASE_TAG_PATTERN = re.compile(rf".*/control(?:-\w+)?:v?({NUMBERS})(?:-[0-9a-f]{{12}})?(?:@.*)?")
-"""As `byoc image push`, `byoc image mirror` and the release workflow name the image."""
+"""Matches the names that `byoc image push`, `byoc image mirror` and the release workflow give the
+image."""
 
 
 def require_current_image(config: AnyConfig) -> None:
@@ -26,13 +27,13 @@ def require_current_image(config: AnyConfig) -> None:
 
 
 def release_in_tag(reference: str) -> str:
-    """Empty if the tag does not tell."""
+    """Returns an empty string if the tag names no release."""
     found = RELEASE_TAG_PATTERN.fullmatch(reference)
     return found[1] if found else ""
 
 
 def is_older(release: str) -> bool:
-    """False for an unknown release."""
+    """Returns False for an unknown release."""
     return bool(re.fullmatch(NUMBERS, release)) and numbers(release) < numbers(VERSION)
 
 

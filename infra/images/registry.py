@@ -34,7 +34,7 @@ RETRIES = Retry(
     total=4,
     backoff_factor=1,
     status_forcelist=TRANSIENT,
-    allowed_methods=None,  # all but the upload of a blob, which does not use this
+    allowed_methods=None,  # retry all methods; blob uploads do not use this
     raise_on_status=False,
 )
 
@@ -142,7 +142,7 @@ class Repository(DXF):
 
 
 def is_loopback(host: str) -> bool:
-    """Like Docker, uses HTTP for a registry on the same machine."""
+    """Like Docker, we use HTTP for a registry on the same machine."""
     name = host.partition(":")[0]
     return name == "localhost" or name.startswith("127.")
 

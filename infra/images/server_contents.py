@@ -18,13 +18,13 @@ LOCK = Path(__file__).with_name("server.lock")
 APP, PROGRAMS = Path("app"), Path("opt", "byoc", "bin")
 CLI = "pulumi"
 HOSTS = ("pulumi-language-python",)
-"""It also runs policy packs."""
+"""The language host also runs policy packs."""
 HELPERS = ("pulumi-language-python-exec",)
-"""Beside the hosts in official releases."""
+"""Official releases ship these next to the language hosts."""
 PLUGINS = {"aws": "pulumi-aws", "kubernetes": "pulumi-kubernetes"}
-"""By the distribution of the SDK, which has the same version."""
+"""Maps each plugin to the distribution of its SDK, which has the same version."""
 OPTIONAL_PLUGINS = {"gcp": "pulumi-gcp", "azure": "pulumi-azure"}
-"""Included if they are installed. Otherwise Pulumi downloads them when it needs them."""
+"""These are included if installed. Otherwise Pulumi downloads them when it needs them."""
 COMMAND = "#!/bin/sh\nexec python -c 'from clickhouse_byoc.cli.main import main; main()' \"$@\"\n"
 
 
@@ -47,7 +47,7 @@ def fill(root: Path, architecture: str, python: str) -> None:
 
 
 def add_product(app: Path) -> None:
-    """As an installation has it, also from a checkout."""
+    """Copies the package in the layout of an installation, even from a checkout."""
     shutil.copytree(PACKAGE, app / PACKAGE.name, ignore=ignored_names)
     for file in (*SHARED, GITLAB):
         target = app / PACKAGE.name / file

@@ -37,7 +37,8 @@ def settings(version: str) -> Settings:
 
 
 def own_architecture() -> str:
-    """The only one that can be built here: the image gets the Pulumi programs of this machine."""
+    """Only this architecture can be built here: the image gets the Pulumi programs of this
+    machine."""
     return next((name for name, each in MACHINES.items() if each == platform.machine()), "amd64")
 
 

@@ -53,7 +53,7 @@ def connection_for(name: str, environment: Environment) -> Connection:
 
 
 def cluster_identifier(api: Api) -> str:
-    """Kubernetes has no ID of a cluster, but this namespace lives exactly as long."""
+    """Kubernetes has no cluster ID, but the namespace kube-system lives as long as the cluster."""
     namespace = api.find("/api/v1/namespaces/kube-system")
     if namespace is None:
         raise OperationError(f"{api.http.base_url} is not the API server of a Kubernetes cluster.")

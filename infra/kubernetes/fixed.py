@@ -11,7 +11,8 @@ CLUSTER = "byoc:kubernetes:Cluster"
 
 
 def fixed_values(config: KubernetesStackConfig) -> dict[str, str]:
-    """By their keys in the stack file. Volumes and backups refer to objects in these buckets."""
+    """Returns the values by their keys in the stack file. Volumes and backups refer to objects in
+    these buckets."""
     return {
         "name": config.name,
         "cluster.storageClass": config.cluster.storage_class,

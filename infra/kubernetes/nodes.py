@@ -70,7 +70,7 @@ def free_room(nodes: Sequence[Document], pods: Iterable[Document]) -> dict[str, 
 def warehouse_pods(
     warehouses: Sequence[WarehouseConfig], hosting: Hosting
 ) -> tuple[list[Demand], list[Demand]]:
-    """Their servers and Keepers, and the new replicas of the largest service during a resize."""
+    """Returns the servers and Keepers, and the largest service's new replicas during a resize."""
 
     def pod(cpu: str, gib: int) -> Demand:
         return demand_of(hosting.requests({"cpu": cpu, "memory": f"{gib}Gi"}))

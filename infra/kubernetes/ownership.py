@@ -26,8 +26,8 @@ POLICIES = (
 
 
 def shared_names() -> Mapping[str, Collection[str]]:
-    """By the path of their kind, in an order in which they can be deleted. A test compares them
-    with what the program registers."""
+    """Returns the names by the API path of their kind, in an order in which they can be deleted. A
+    test compares them with what the program registers."""
     admission, rbac = "/apis/admissionregistration.k8s.io/v1", "/apis/rbac.authorization.k8s.io/v1"
     return {
         f"{admission}/validatingadmissionpolicybindings": POLICIES,
@@ -45,10 +45,10 @@ def shared_names() -> Mapping[str, Collection[str]]:
 @dataclass(frozen=True, kw_only=True)
 class Existing:
     kind: str
-    """In the plural, as kubectl takes it."""
+    """The plural name, as kubectl accepts it."""
     name: str
     deployment: str | None
-    """None if it is not from this product."""
+    """The value is None if this product did not create the object."""
 
     def __str__(self) -> str:
         return f"{self.kind}/{self.name}"

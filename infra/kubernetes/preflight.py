@@ -151,7 +151,7 @@ class Checker:
 
     @property
     def loaded_images(self) -> set[str]:
-        """Those that every usable node has, as after `kind load`."""
+        """Returns the images that every usable node has, for example after `kind load`."""
         on_nodes = [
             {name.removeprefix("docker.io/") for image in images for name in image["names"] or ()}
             for pool in self.pools.values()

@@ -71,7 +71,8 @@ def deploy(
     auth_key: pulumi.Output[str] | None,
     opts: pulumi.ResourceOptions | None = None,
 ) -> Registered:
-    """Only the layers inside the cluster. `opts` has the component that they belong to, if any."""
+    """Creates only the layers inside the cluster. `opts` has the component that they belong to, if
+    any."""
     parent = opts.parent if opts else None
     outside = pulumi.ResourceOptions(parent=parent)
     inspection: pulumi.Output[Inspection] = pulumi.Output.from_input(

@@ -24,7 +24,7 @@ class WarehouseList:
     _declared: list[dict[str, Any]] = field(default_factory=list)
 
     def add_warehouse(self, source: str, values: Mapping[str, Any]) -> tuple[int, WarehouseConfig]:
-        """Returns its position too."""
+        """Returns the warehouse's index and its configuration."""
         warehouse = dict(read_arguments(source, values, WarehouseConfig, {}).document)
         if "services" in warehouse:
             raise TypeError(f"{source}: declare its services as Service resources")

@@ -11,7 +11,7 @@ from clickhouse_byoc.infra.pending.plan import LookupResult, LookupStatus, Pendi
 def look_up_pending(
     file: Path, creates: Sequence[Pending], environment: Environment, *, leaving: bool
 ) -> dict[str, LookupResult]:
-    """Only creations in a cloud: a resource type starts with its provider's name."""
+    """Looks up only cloud resources; a resource type starts with its provider's name."""
     from clickhouse_byoc.infra.clouds import support_of
     from clickhouse_byoc.infra.config import ConfigError, load_file
 

@@ -77,7 +77,7 @@ class RecoveryPlan:
 
 
 def is_older(made_at: datetime | None, not_before: datetime | None) -> bool:
-    """False if either time is unknown."""
+    """Returns False if either time is unknown."""
     return bool(made_at and not_before and made_at < not_before - MAX_CLOCK_SKEW)
 
 

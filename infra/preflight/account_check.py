@@ -33,7 +33,7 @@ class Permission:
     """Whether a role may call an action of the cloud."""
 
     name: str
-    """In words, such as Create EKS cluster."""
+    """A name for people, such as Create EKS cluster."""
     action: str
     group: Group
     allowed: bool

@@ -9,7 +9,7 @@ from clickhouse_byoc.infra.preflight.images import problem_before_up
 
 
 def account_problems(file: Path, environment: Environment) -> str | None:
-    """Those of the images and of the account, as one text."""
+    """Returns the problems with the images and the account as one text."""
     found = (problem_before_up(file, environment), problems(file, environment))
     return "\n".join(filter(None, found)) or None
 

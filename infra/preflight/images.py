@@ -69,7 +69,7 @@ def check_release(config: AnyConfig, environment: Environment) -> CheckResult | 
 
 
 def find_release(reference: str, environment: Environment) -> str:
-    """From the image's label. Empty if the registry does not answer this machine."""
+    """Reads the release from the image's label. It is empty if the registry is unreachable."""
     from clickhouse_byoc.infra.images.architectures import configuration, runs_on
     from clickhouse_byoc.infra.images.manifest import ImageError
     from clickhouse_byoc.infra.images.reference import parse

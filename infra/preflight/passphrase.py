@@ -17,7 +17,7 @@ REMEDY = f"set {FILE_VARIABLE} to the file with this stack's passphrase"
 
 
 def check_passphrase(file: Path, environment: Environment) -> Iterator[CheckResult]:
-    """Nothing for a stack with another secrets provider, or one that does not exist yet."""
+    """Yields nothing for a stack with another secrets provider, or one that does not exist yet."""
     keys = yaml.load(read_yaml_text(file), yaml.BaseLoader)  # noqa: S506 - it makes only text
     if "encryptionsalt" not in keys or keys.get("secretsprovider", SUBJECT) != SUBJECT:
         return

@@ -4,7 +4,7 @@ from clickhouse_byoc.infra.config.clouds import AnyConfig
 from clickhouse_byoc.infra.log_store import all_warehouses
 
 ALERTMANAGER_GIB, STORE_GATEWAY_GIB = 5, 10
-"""As in the components, whose import would load the SDK for Kubernetes."""
+"""These repeat the components' sizes, because importing them would load the Kubernetes SDK."""
 
 
 def volumes_gib(config: AnyConfig) -> int:

@@ -40,8 +40,8 @@ class Target:
     arn: str
     silenced: bool
     loses_cluster: bool
-    """Only when all access ends. Until then, the role that operates is an administrator of the
-    cluster anyway, and the deployment's state must still find its access entries."""
+    """This is true only when all access ends. Until then, the operating role is an administrator of
+    the cluster anyway, and the deployment's state must still find its access entries."""
     entrance: Entrance | None
     """The access entry that the deployment creates, to be restored."""
 

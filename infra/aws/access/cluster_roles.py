@@ -8,8 +8,9 @@ from clickhouse_byoc.permissions.aws.reading import reading_role_arn
 
 
 def entrances(config: AwsStackConfig) -> dict[str, Entrance]:
-    """While access is granted. The read-only role needs cluster access to plan. The owner may have
-    only the onboarding stack, whose roles every deployment admits."""
+    """Returns the roles that may enter the cluster while access is granted. The read-only role
+    needs cluster access to plan. The owner may have only the onboarding stack, whose roles every
+    deployment admits."""
     onboarded = (role.arn for role in phase_roles(scope(config)))
     roles = onboarded if config.is_onboarding else entering_roles(config)
     found = dict.fromkeys(roles, Entrance.ADMINISTRATOR)

@@ -28,7 +28,7 @@ def plan_access(config: AwsStackConfig) -> tuple[AccessPlan, tuple[Grant, ...]]:
 
 
 def desired_access(config: AwsStackConfig) -> OnboardingOptions | None:
-    """None if nobody outside the account has access."""
+    """Returns None if nobody outside the account has access."""
     operator = scope.operator(config)
     if operator is None:
         return None

@@ -8,7 +8,7 @@ from clickhouse_byoc.permissions.aws.reading import reading_role_arn
 
 
 def profile(config: AwsStackConfig) -> dict[str, Any] | None:
-    """None if the program assumes its role itself."""
+    """Returns None if the program assumes its role itself."""
     access = config.access
     if access.profile is None:
         return None

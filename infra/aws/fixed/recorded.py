@@ -43,7 +43,8 @@ class RecordedSettings:
     made_cidr: str | None = None
     own_vpc: str | None = None
     zones: tuple[str, ...] = ()
-    """In the order of their private subnets' addresses, which is the original order."""
+    """The zones are in the order of their private subnets' addresses, which is the original
+    order."""
     service_cidr: str | None = None
     kubernetes: str | None = None
     made_roles: bool = False
@@ -51,7 +52,7 @@ class RecordedSettings:
     keys: Mapping[str, RecordedKey] = field(default_factory=dict)
     replica_key: str | None = None
     buckets: Mapping[str, Resource] = field(default_factory=dict)
-    """By their name in the program."""
+    """The keys are the buckets' names in the program."""
     private_link_regions: tuple[str, ...] = ()
     separate_warehouses: tuple[str, ...] = ()
     warehouse_accounts: Mapping[str, str | None] = field(default_factory=dict)
@@ -59,7 +60,7 @@ class RecordedSettings:
 
 
 def recorded_settings(resources: Iterable[Resource]) -> RecordedSettings | None:
-    """None if nothing has been created yet."""
+    """Returns None if nothing has been created yet."""
     held = list(resources)
     if not any(str(each["type"]).startswith("aws:") for each in held):
         return None

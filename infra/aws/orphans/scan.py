@@ -13,11 +13,11 @@ from clickhouse_byoc.infra.orphans.scan import Orphan, Scan, Unknown
 from clickhouse_byoc.permissions.aws.names import Scope
 
 KINDS = (DNS_RECORDS, *CLUSTER_KINDS, *EC2_KINDS, *ACCOUNT_KINDS)
-"""In the order in which they can be deleted."""
+"""The kinds are listed in the order in which they can be deleted."""
 THREADS = 16
 
 Expected = Callable[[str, Item], bool]
-"""Whether a resource is expected to remain: type and item."""
+"""Returns whether a resource, given as type and item, is expected to remain."""
 
 
 def expect_nothing(_kind: str, _item: Item) -> bool:

@@ -30,14 +30,16 @@ class Candidate:
     stranger: str = ""
     """Why it belongs to somebody else, if its tags do not show that."""
     made_at: datetime | None = None
-    """None if AWS does not report it."""
+    """The value is None if AWS does not report it."""
     in_use: str = ""
-    """What shows that it is in use. A resource whose ID was never recorded cannot be."""
+    """The evidence that the resource is in use. One whose ID was never recorded cannot be in
+    use."""
 
 
 @dataclass(frozen=True, kw_only=True)
 class Place:
-    """Where to look, with the credentials of the provider that was creating the resource."""
+    """The account and region to search, with the credentials of the provider that was creating the
+    resource."""
 
     client: Callable[[str], Any]
     account: str

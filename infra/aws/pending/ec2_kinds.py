@@ -169,8 +169,8 @@ RULE = {"fromPort": "FromPort", "toPort": "ToPort", "cidrIpv4": "CidrIpv4"}
 
 
 def by_rule(direction: str) -> Look:
-    """Only in the same group and direction, because rules in different groups can have the same
-    name."""
+    """Searches only in the same group and direction, because rules in different groups can have the
+    same name."""
 
     def look(place: Place, inputs: Props) -> Iterator[Candidate]:
         same = filters(group_id=inputs["securityGroupId"])

@@ -141,7 +141,7 @@ def by_group(place: Place, inputs: Props) -> Iterator[Candidate]:
 
 
 def by_bucket(place: Place, inputs: Props) -> Iterator[Candidate]:
-    """Only in this account; AWS rejects the request if another account owns the bucket."""
+    """Searches only in this account; AWS rejects the request if another account owns the bucket."""
     from botocore.exceptions import ClientError
 
     s3, name = place.client("s3"), inputs["bucket"]

@@ -21,7 +21,7 @@ FIND_YOURS = "`curl https://checkip.amazonaws.com` prints the address of this ma
 
 
 def running_version(config: AwsStackConfig, client: ClientOf) -> str | None:
-    """None if the cluster does not exist yet."""
+    """Returns None if the cluster does not exist yet."""
     from botocore.exceptions import ClientError
 
     try:
@@ -133,7 +133,7 @@ def check_reach(config: AwsStackConfig, client: ClientOf) -> Iterator[CheckResul
 
 
 def private_reach(config: AwsStackConfig) -> CheckResult:
-    """For a new cluster without a public endpoint."""
+    """Checks that this machine can reach a new cluster that has no public endpoint."""
     subject, inside = "API server", api_networks(config)
     if not inside:
         return problem(

@@ -61,13 +61,13 @@ def buckets_used(client: ClientOf) -> int:
 
 
 def none_used(client: ClientOf) -> int:
-    """For quotas within a resource that the deployment creates."""
+    """Returns 0, the usage of a quota within a resource that the deployment creates."""
     del client
     return 0
 
 
 def cpus_used(client: ClientOf) -> int:
-    """Of running on-demand instances in the standard families."""
+    """Counts the vCPUs of pending and running on-demand instances in the standard families."""
     pages = (
         client("ec2")
         .get_paginator("describe_instances")

@@ -33,7 +33,7 @@ GROUPS = {
     "logs": Group.LOGS,
     "cluster": Group.CLUSTER,
 }
-"""By the component of a permission."""
+"""The keys are the components of permissions."""
 
 Rights = tuple[str, frozenset[Phase]]
 """A role, by its ARN, and its phases."""

@@ -55,7 +55,7 @@ def document(site: Site, network: Document) -> Document:
 
 
 def provisioning_role(site: Site) -> str:
-    """The one that onboarding creates."""
+    """Returns the ARN of the provisioning role that onboarding creates."""
     scope = Scope(
         name=site.name,
         region=site.region,

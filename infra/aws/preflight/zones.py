@@ -71,7 +71,8 @@ def check_interface_endpoints(config: AwsStackConfig, client: ClientOf) -> Itera
 
 
 def may_be_closed(config: AwsStackConfig) -> bool:
-    """Shows the zone ID, because the letters differ between accounts."""
+    """Whether zones are chosen by letter in a region that has a zone without EKS. The letters
+    differ between accounts."""
     by_letter = not any(map(is_zone_id, config.network.zones))
     return by_letter and config.region in ZONES_WITH_EKS
 

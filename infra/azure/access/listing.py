@@ -51,7 +51,7 @@ def operator_access(config: AzureStackConfig) -> OperatorAccess:
 
 
 def policy(identity: Identity, plan: AccessPlan) -> dict[str, Any]:
-    """Also of the deployment's identities, whose roles are built-in ones."""
+    """Also works for the deployment's identities, whose roles are built in."""
     defined = {
         role.id: {"actions": list(role.actions), "dataActions": list(role.data_actions)}
         for role in plan.roles

@@ -76,7 +76,7 @@ def access_steps(
 
 
 def find_operators(arm: Arm, of: Scope) -> dict[str, Holder]:
-    """By suffix."""
+    """Returns the operator's identities, keyed by suffix."""
     found = {each.name: each for each in find_holders(arm, of.access_group_id)}
     return {s: found[of.identity_name(s)] for s in DUTIES if of.identity_name(s) in found}
 
@@ -94,7 +94,7 @@ def find_holders(arm: Arm, group_id: str) -> Iterator[Holder]:
 def find_assignments(
     arm: Arm, config: AzureStackConfig, holders: dict[str, Holder]
 ) -> dict[str, list[Document]]:
-    """By suffix, in all subscriptions that the stack names."""
+    """Returns role assignments by identity suffix, from all subscriptions that the stack names."""
     named = (
         *config.access.peer_networks,
         *config.access.workspaces,

@@ -60,7 +60,7 @@ def check_region(seen: Subscription) -> Iterator[CheckResult]:
 
 
 def check_providers(seen: Subscription) -> Iterator[CheckResult]:
-    """One that is still registering already works in some regions."""
+    """A provider that is still registering already works in some regions."""
     missing = [
         name
         for name in RESOURCE_PROVIDERS

@@ -79,7 +79,8 @@ def open_zones(sku: Document) -> set[str]:
 
 
 def missing_cpus(seen: Subscription, skus: Mapping[str, Document]) -> Counter[str]:
-    """By quota, for the smallest size during an upgrade. Existing nodes already count as used."""
+    """Returns the vCPUs needed per quota for the smallest size during an upgrade. Existing nodes
+    already count as used."""
     needed = Counter[str]()
     for each in agent_pools(seen.config.cluster.node_pools):
         running = seen.agent_pools.get(each.name, {}).get("count") or 0
@@ -102,7 +103,7 @@ def check_public_addresses(seen: Subscription) -> Iterator[CheckResult]:
 
 
 def read_usages(seen: Subscription, provider: str) -> dict[str, Document]:
-    """A subscription has none until the provider is registered."""
+    """A subscription has no usages until the provider is registered."""
     listed = seen.arm.items(seen.in_region(provider, "usages"))
     return {each["name"]["value"].lower(): each for each in listed}
 

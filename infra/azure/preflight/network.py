@@ -49,7 +49,8 @@ def check_own_subnets(seen: Subscription) -> Iterator[CheckResult]:
 
 
 def check_private_address(seen: Subscription) -> Iterator[CheckResult]:
-    """Once the cluster exists, the address may be its own."""
+    """Skips the check once the cluster exists, because the cluster may be using the address
+    itself."""
     network, endpoints = seen.config.network, seen.config.endpoints
     if network.vpc is None or endpoints.domain is None or not endpoints.private or seen.cluster:
         return
@@ -63,7 +64,7 @@ def check_private_address(seen: Subscription) -> Iterator[CheckResult]:
 
 
 def prefixes(space: Document) -> list[str]:
-    """Of a subnet or an address space; only IPv4."""
+    """Returns the IPv4 prefixes of a subnet or an address space."""
     listed = space.get("addressPrefixes") or [space.get("addressPrefix")]
     return [each for each in listed if each and ":" not in each]
 
@@ -101,7 +102,7 @@ def delegations(subnet: Document) -> list[str]:
 
 
 def check_ranges(seen: Subscription) -> Iterator[CheckResult]:
-    """Against whole networks, of which the stack file names only parts."""
+    """Compares the ranges with whole networks, of which the stack file names only parts."""
     config = seen.config
     own = config.network.vpc
     keys = ("podsCidr", "servicesCidr") if own else None

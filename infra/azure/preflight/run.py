@@ -18,11 +18,12 @@ MAX_PARALLEL_CHECKS = 8
 class Check:
     name: str
     action: str
-    """Without `Microsoft.`. It fails if this check does."""
+    """The action that fails if this check does, without the prefix `Microsoft.`."""
     group: Group
     look: Callable[[Subscription], Iterable[CheckResult]]
     command: str = ""
-    """Shows the same to the subscription's owner, because an operator can read only one group."""
+    """A command with which the subscription's owner can check this, because an operator can read
+    only one group."""
     before_up: bool = False
     """Whether `byoc up` runs it too, and stops before planning if it finds a problem. Nothing that
     the deployment has created may cause one."""

@@ -8,7 +8,7 @@ from pydantic import AfterValidator, BeforeValidator, WithJsonSchema
 from clickhouse_byoc.infra.config.section import AnyCase, pattern_validator, rewrite_validator
 
 GROUPED_ACCOUNT = re.compile(r"^(\d{4})[- ](\d{4})[- ](\d{4})$")
-"""As the AWS console shows it."""
+"""Matches an account ID as the AWS console shows it."""
 
 
 def _text_of_number(value: Any) -> Any:

@@ -39,7 +39,7 @@ def shape(instance_type: str) -> Shape | None:
 
 
 def largest_replica_gib(config: "AwsStackConfig") -> int | None:
-    """None if it is unknown for a pool."""
+    """Returns None if the size of an instance type in a workload pool is unknown."""
     shapes = [
         shape(instance_type)
         for pool in config.cluster.node_pools

@@ -67,7 +67,7 @@ class EncryptionConfig(Section):
 
     @property
     def created_keys(self) -> tuple[str, ...]:
-        """Their purposes. Without any, the deployment has no vault."""
+        """Returns the purposes of the keys to create. Without any, the deployment has no vault."""
         in_vault = self.keys is Keys.KEY_VAULT
         wanted = {"buckets": in_vault, "volumes": in_vault, "tde": self.tde}
         return tuple(each for each in PURPOSES if wanted[each] and each not in self.own_keys)

@@ -1,4 +1,4 @@
-"""Where state and usage data go on Azure."""
+"""Destinations of state and usage data on Azure."""
 
 import re
 from collections.abc import Iterator

@@ -139,7 +139,7 @@ class AgentPool(NamedTuple):
 
 
 def default_pool(pools: tuple[NodePoolConfig, ...]) -> NodePoolConfig | None:
-    """The one that is a part of the cluster's resource, and runs AKS's own pods."""
+    """Returns the pool that is part of the cluster's resource and runs AKS's own pods."""
     return next((pool for pool in pools if pool.purpose is PoolPurpose.SYSTEM), None)
 
 

@@ -14,7 +14,7 @@ REGIONS = (
     "uaenorth", "uksouth", "westeurope", "westus2", "westus3",
 )  # fmt: skip
 WITHOUT_NAT_V2 = ("chilecentral", "indonesiacentral", "malaysiawest")
-"""Removing one would replace the gateways of existing deployments there."""
+"""Removing a region from this list would replace the gateways of existing deployments there."""
 CLOSED_TO_NEW_TENANTS = ("westeurope",)
 """Microsoft lists them at https://aka.ms/locationineligible."""
 

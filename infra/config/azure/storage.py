@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from clickhouse_byoc.infra.config.azure.stack import AzureStackConfig
 
 MAX_FEDERATED_CREDENTIALS = 20
-"""Of one identity."""
+"""Azure's limit for one identity."""
 
 
 class StorageConfig(Section):

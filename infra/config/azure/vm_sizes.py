@@ -8,9 +8,9 @@ from clickhouse_byoc.contract.limits import UNIT_GIB
 from clickhouse_byoc.infra.config.node_pools import Architecture
 
 MAX_PODS = 50
-"""Of a node. AKS reserves 20 MB of memory for each."""
+"""The limit per node. AKS reserves 20 MB of memory for each pod."""
 RESERVED_GIB = (20 * MAX_PODS + 50 + 100) / 1024
-"""For the kubelet and for eviction:
+"""Memory reserved for the kubelet and for eviction:
 https://learn.microsoft.com/azure/aks/node-resource-reservations"""
 SYSTEM_PODS_GIB = 1
 """AKS's own pods on each node: networking and volumes."""
@@ -18,9 +18,9 @@ SYSTEM_PODS_GIB = 1
 GIB_PER_CPU = {"D": 4, "E": 8}
 CPUS = (2, 4, 8, 16, 32, 48, 64, 96)
 FEATURES = {5: ("s", "ds", "as", "ads"), 6: ("s", "ds", "as", "ads", "ps", "pds")}
-"""By version. a is AMD, p is Arm, and d has a local disk."""
+"""The keys are versions. In the values, a is AMD, p is Arm, and d has a local disk."""
 LARGEST_E_GIB = 672
-"""With 96 vCPUs, except for Intel's version 6."""
+"""The memory of the E sizes with 96 vCPUs, except for Intel's version 6."""
 
 
 class VmSize(NamedTuple):

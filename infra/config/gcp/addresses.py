@@ -3,7 +3,7 @@
 from ipaddress import IPv4Network
 
 RESERVED_ADDRESSES = 4
-"""In each subnetwork: the first two and the last two addresses."""
+"""The first two and the last two addresses of each subnetwork are reserved."""
 NOT_FOR_NODES = 4
 """The control plane, the private load balancer, and room for one more of each."""
 

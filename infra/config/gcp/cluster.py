@@ -118,7 +118,7 @@ class ClusterConfig(Section):
 
     @property
     def wanted_version(self) -> str:
-        """Empty for the release channel's default."""
+        """Returns an empty string to select the release channel's default."""
         return self.version or ""
 
     @property

@@ -30,7 +30,7 @@ MIN_HYPERDISK_GIB = 4
 class Family:
     disks: tuple[DiskType, ...]
     gib_per_cpu: Mapping[str, float]
-    """By the second part of a machine type's name."""
+    """The key is the second part of a machine type's name."""
     most_cpus: int
     architecture: Architecture = Architecture.X86
 
@@ -90,7 +90,7 @@ class Shape(NamedTuple):
 
 
 def shape(machine_type: str) -> Shape | None:
-    """None if the deployment does not know the type."""
+    """Returns None if the deployment does not know the type."""
     match = MACHINE_TYPE.fullmatch(machine_type)
     family = FAMILIES.get(match["family"]) if match else None
     if match is None or family is None or match["kind"] not in family.gib_per_cpu:

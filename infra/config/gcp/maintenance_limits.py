@@ -18,7 +18,7 @@ MAX_EXCLUSIONS, MAX_DAYS = 3, 90
 PERIOD_DAYS, MIN_HOURS, MIN_BLOCK_HOURS = 92, 48, 4
 OTHER_SCOPE = "or use the scope noMinorOrNodeUpgrades"
 WEEK = ("Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat")
-"""By the remainder of a day's ordinal number."""
+"""The index is a day's ordinal number modulo 7."""
 
 
 def check_maintenance_limits(config: "GcpStackConfig") -> Iterator[Finding]:

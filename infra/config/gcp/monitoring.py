@@ -1,4 +1,4 @@
-"""Where state and usage data go on Google Cloud."""
+"""Destinations of state and usage data on Google Cloud."""
 
 from typing import Annotated
 

@@ -60,7 +60,7 @@ def check_peering(config: "GcpStackConfig") -> Iterator[Finding]:
                 "Add the source to byoc:destinations, or remove this key",
                 also=(("destinations",), ("peering", index, "cidrs")),
             )
-    # `check_ranges` compares the deployment's own three.
+    # `check_ranges` compares the deployment's own three ranges.
     yield from overlaps(tuple(used_ranges(config)), {"endpoints", "peering"})
 
 

@@ -98,13 +98,13 @@ class StorageConfig(Section):
 
     @property
     def namespace(self) -> str | None:
-        """Of a store that runs in the cluster."""
+        """Returns the store's namespace if it runs in the cluster."""
         found = IN_CLUSTER.fullmatch(urlsplit(self.url).hostname or "")
         return found[1] if found else None
 
     @property
     def buckets(self) -> dict[str, str]:
-        """By purpose."""
+        """Returns the bucket names, keyed by purpose."""
         named = {"data": self.data_bucket, "backup": self.backup_bucket}
         return named | ({"monitoring": self.monitoring_bucket} if self.monitoring_bucket else {})
 

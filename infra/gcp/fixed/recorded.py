@@ -51,7 +51,7 @@ class RecordedSettings:
     pods: str | None
     services: str | None
     zones: tuple[str, ...]
-    """Those in which there may be volumes."""
+    """The zones in which there may be volumes."""
     disk_type: str | None
     max_pods: int | None
     identity: IdentityKind | None
@@ -63,12 +63,12 @@ class RecordedSettings:
     made_key_grants: bool
     """Whether a bucket or a cluster depends on grants of this stack."""
     backup_lock_days: int | None
-    """Of a retention policy that is locked."""
+    """The period of a locked retention policy."""
     buckets: tuple[Resource, ...]
 
 
 def recorded_settings(resources: Iterable[Resource]) -> RecordedSettings | None:
-    """None if nothing has been created yet that fixes a setting."""
+    """Returns None if nothing has been created yet that fixes a setting."""
     held = list(resources)
     keys, buckets = of_type(held, KEY), of_type(held, BUCKET)
     if not (keys or buckets or of_type(held, SUBNETWORK) or of_type(held, CLUSTER)):
@@ -141,7 +141,7 @@ def lock_days(buckets: Iterable[Resource]) -> int | None:
 
 
 def days(seconds: object) -> int | None:
-    """From a duration such as 86400s."""
+    """Parses a duration such as 86400s."""
     if not seconds:
         return None
     return timedelta(seconds=float(str(seconds).removesuffix("s"))).days

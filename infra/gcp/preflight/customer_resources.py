@@ -22,7 +22,8 @@ Policy = Mapping[str, Any]
 
 
 def check_shared_vpc(config: GcpStackConfig, google: Google) -> Iterator[CheckResult]:
-    """Without these roles GKE creates no cluster, or no firewall rules for its load balancers."""
+    """Checks the roles without which GKE cannot create a cluster or its load balancers' firewall
+    rules."""
     own = config.network.vpc
     if own is None or own.host_project is None or own.host_project == config.project:
         return
@@ -64,7 +65,7 @@ def check_firewalls(google: Google, host: str, policy: Policy, gke: str) -> Chec
 
 
 def check_shared_subnetwork(config: GcpStackConfig, google: Google) -> Iterator[CheckResult]:
-    """The deployment reserves the address of the private load balancer in it."""
+    """The deployment reserves the address of the private load balancer in this subnetwork."""
     own, endpoints = config.network.vpc, config.endpoints
     if own is None or own.host_project in (None, config.project):
         return

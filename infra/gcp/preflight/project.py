@@ -15,7 +15,7 @@ from clickhouse_byoc.permissions.names import DEPLOYMENT_TAG
 from clickhouse_byoc.permissions.phases import Phase
 
 ON_OWN_BUCKETS = {f"storage.buckets.{verb}" for verb in ("get", "getIamPolicy", "update")}
-"""Owners of a project do not have them there, but get them on each bucket that is created."""
+"""Project owners lack these permissions on the project, but get them on each new bucket."""
 MAX_PERMISSIONS_PER_TEST = 100
 """Permissions in one request."""
 MAX_SERVICES = 200

@@ -44,7 +44,8 @@ def remaining_quotas(place: Mapping[str, Any]) -> dict[str, float]:
 
 
 def needs(config: GcpStackConfig) -> Counter[str]:
-    """By regional quota. Boot disks and volumes have the same type."""
+    """Returns the amount needed of each regional quota. Boot disks and volumes have the same
+    type."""
     pools, needed = config.cluster.node_pools, Counter[str]()
     for pool in pools:
         match = MACHINE_TYPE.fullmatch(pool.machine_type)
@@ -66,7 +67,7 @@ def compare_quota(metric: str, needed: int, room: float, where: str) -> CheckRes
 
 
 def check_limit(metric: str, needed: int, config: GcpStackConfig, google: Google) -> CheckResult:
-    """For quotas that a region does not list. That API is optional."""
+    """Checks a quota that the region does not list, using the optional Cloud Quotas API."""
     remedy = f"see the quota for {config.region} in the console, under Quotas"
     try:
         limit = None if is_emulated(google.environment) else find_limit(metric, config, google)
