@@ -21,8 +21,8 @@ def aws_access(instance: Instance, _env: Mapping[str, str]) -> dict[str, str]:
 
 
 def ensure_engineer_key(instance: Instance) -> dict[str, str]:
-    """Return the environment variables of the engineer's access key, making user and key where they
-    are not.
+    """Return the environment variables of the engineer's access key, creating the user and the key
+    if they are missing.
 
     The key is kept in a file that only this user can read. A key that the emulator has forgotten is
     replaced.

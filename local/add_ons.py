@@ -39,7 +39,7 @@ class AddOn:
     image: str
     command: str
     on_internet: Callable[[Instance, Path], dict[str, Any]] | None = None
-    """For a program that calls servers on the internet: what leads it to the local ones."""
+    """Returns the settings that redirect the program from internet servers to local ones."""
     calls_cloud: bool = False
     env: Mapping[str, str] = field(default_factory=dict)
     """Variables that the official image sets, and that its program reads."""

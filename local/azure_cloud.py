@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from clickhouse_byoc.infra.azure.arm import Arm
 
 REGION = "eastus2"
-"""As in Pulumi.local-azure.yaml."""
+"""This matches Pulumi.local-azure.yaml."""
 OPERATIONS_AT_ONCE = 32
 """The provider sleeps 20 seconds in each role assignment. Pulumi runs four for each core."""
 
@@ -62,8 +62,8 @@ def as_owner(instance: Instance) -> Arm:
 
 
 def through_proxy(instance: Instance) -> dict[str, str]:
-    """For programs that insist on Azure's host names. The proxy forwards nothing, so they reach
-    neither Azure nor a metadata service."""
+    """Returns proxy settings for programs that insist on Azure's host names. The proxy forwards
+    nothing, so they reach neither Azure nor a metadata service."""
     return {
         **dict.fromkeys(("HTTP_PROXY", "HTTPS_PROXY"), addresses(instance).proxy_url),
         "NO_PROXY": f"{acme.HOST},.svc,.cluster.local",

@@ -24,10 +24,9 @@ def cache_dir(env: Mapping[str, str]) -> Path:
 
 @contextlib.contextmanager
 def building(target: Path) -> Iterator[Path | None]:
-    """Give an empty folder to fill, which becomes `target` in one step when the block ends without
-    an error.
+    """Yields an empty folder to fill, which atomically becomes `target` if the block succeeds.
 
-    Gives None when `target` stands already. Only one process builds a target; the others wait for
+    Yields None if `target` already exists. Only one process builds a target; the others wait for
     it.
     """
     target.parent.mkdir(parents=True, exist_ok=True)
@@ -47,7 +46,7 @@ def building(target: Path) -> Iterator[Path | None]:
 
 
 def remove_drafts(target: Path) -> None:
-    """Of builders that were killed. The caller holds the lock."""
+    """Removes the drafts that killed builders left. The caller holds the lock."""
     for draft in target.parent.glob(f".{target.name}.*"):
         if draft.is_dir() and "." not in draft.name.removeprefix(f".{target.name}."):
             shutil.rmtree(draft, ignore_errors=True)

@@ -33,7 +33,7 @@ def like_prometheus(repository: str, version: str, *files: str) -> Release:
 
 
 def only_built(build: GoTool) -> Tool:
-    """Its publisher releases only images, or it has a main program of ours."""
+    """Describes a tool that must be built: it is released only as an image, or has our own main."""
     companions = tuple(package.rpartition("/")[2] for package in build.companions)
     return Tool(name=build.name, sources=(build,), companions=companions)
 
@@ -65,7 +65,7 @@ PULUMI = Tool(
     ),
 )
 WITH_API_SERVER = ("kube-controller-manager", "kube-scheduler", "kubelet", "kube-proxy", "kubectl")
-"""From one source, because none of them may be newer than the API server."""
+"""These come from one source, because none of them may be newer than the API server."""
 KUBERNETES = Tool(
     name="kubernetes",
     on_path=("kube-apiserver",),
@@ -317,7 +317,7 @@ AWS_CLI = Tool(
         ),
     ),
 )
-"""For the commands of docs/disaster-recovery.md."""
+"""The commands of docs/disaster-recovery.md need this."""
 DEBEZIUM = Tool(
     name="debezium",
     sources=(
@@ -342,7 +342,7 @@ NODE = Tool(
     ),
 )
 AZURITE = Tool(name="azurite", sources=(NpmPackage(name="azurite", version="3.37.0", node=NODE),))
-"""Never from PATH: local/azure/storage/behind_door.js needs this version."""
+"""Azurite is never taken from PATH: local/azure/storage/behind_door.js needs this version."""
 AZURERM = Tool(
     name="terraform-provider-azurerm",
     sources=(

@@ -1,5 +1,5 @@
-"""The life of a local cloud: up, down, reset. Every step looks at what stands and does only what is
-missing."""
+"""The lifecycle of a local cloud: up, down, reset. Every step checks what exists and does only what
+is missing."""
 
 from __future__ import annotations
 
@@ -84,10 +84,10 @@ def up(
     cloud: Cloud | None = None,
     clickhouse: ClickHouse | None = None,
 ) -> Instance:
-    """Bring the local cloud to life and return it; what runs already is left alone. `nodes`,
-    `cloud` and `clickhouse` count for a new one: each keeps its kind.
+    """Starts the local cloud and returns it; running parts are left alone. `nodes`, `cloud` and
+    `clickhouse` apply only to a new cloud: an existing one keeps its kind.
 
-    Raises LocalError with what is wrong and what to do.
+    Raises LocalError with the problem and its remedy.
     """
     require_supported(this_machine(), env)
     with only_one_at_a_time(checkout):
@@ -186,8 +186,8 @@ def only_one_at_a_time(checkout: Path) -> Iterator[None]:
 
 
 def forget_if_memory_is_lost(instance: Instance, say: Say) -> None:
-    """The emulated cloud keeps its objects in memory: once it has ended, what the others remember
-    is of no use."""
+    """The emulated cloud keeps its objects in memory, so once it has ended, the state of the other
+    servers is useless."""
     if instance.cloud not in CLOUDS:
         return
     run_dir, cloud = instance.state_dir / "run", CLOUDS[instance.cloud].name
@@ -250,8 +250,8 @@ def prepare_files(instance: Instance, programs: Programs, env: Mapping[str, str]
 
 
 def start_servers(instance: Instance, env: Mapping[str, str], say: Say) -> None:
-    """The cloud and Kubernetes side by side; nodes need both. Genuine nodes end with the network
-    that the control plane made."""
+    """Starts the cloud and Kubernetes in parallel; nodes need both. Genuine nodes cannot outlive
+    the network that the control plane created."""
     first, *nodes = genuine.servers_behind_aws(instance)
     made = process.find(first.name, instance.state_dir / "run")
     if instance.nodes is Nodes.GENUINE and not made:
@@ -343,7 +343,7 @@ def ensure_secret(file: Path, prefix: str = "") -> None:
 
 
 def write_welcome(instance: Instance) -> None:
-    """`make up` ends with it."""
+    """Writes the text that `make up` prints last."""
     password = instance.administrator_password_file.relative_to(instance.checkout)
     key = instance.api_key_file.relative_to(instance.checkout)
     write_atomically(

@@ -29,8 +29,8 @@ class CondaPackages:
 
     version: str
     packages: Mapping[str, str]
-    """With the SHA-256 of each for linux-amd64. Other machines check the one in the channel's
-    index."""
+    """Maps each package to its SHA-256 for linux-amd64. Other machines check the one in the
+    channel's index."""
     executable: str = ""
     channel: str = "conda-forge"
     machine: Machine = field(default_factory=this_machine)

@@ -20,7 +20,7 @@ from clickhouse_byoc.local.errors import LocalError
 Say = Callable[[str], None]
 
 PACKAGES = ("libpython3-stdlib", "libstdc++6", "netbase", "python3-minimal", "tzdata")
-"""What the official image has and the programs can use; numpy needs the library of C++."""
+"""The parts of the official image that the programs can use; numpy needs the C++ library."""
 PLACE = "app"
 MOUNT_POINTS = (Path("dev"), Path("proc"), Path("run"), Path("sys"), Path("tmp"))
 MERGED = ("bin", "lib", "lib64", "sbin")
@@ -28,9 +28,9 @@ ARCHITECTURES = {"x86_64": "amd64", "aarch64": "arm64"}
 
 
 def provision(cache: Path, env: Mapping[str, str], say: Say, cloud: Cloud = Cloud.AWS) -> Path:
-    """Unpacked once for each lock file. The programs are empty: a checkout is shown there.
+    """Unpacks the image once per lock file. It has no programs: a checkout is mounted there.
 
-    Raises LocalError where there is no apt, or no way to the packages.
+    Raises LocalError if apt is missing or cannot reach the packages.
     """
     target = cache / "images" / f"control-{release_codename()}-{recipe(cloud)}"
     if target.exists():
@@ -52,12 +52,12 @@ def recipe(cloud: Cloud) -> str:
 
 
 def link(source: str, target: str) -> None:
-    """The base takes no room a second time."""
+    """Uses hard links, so that the base takes no additional space."""
     os.link(source, target, follow_symlinks=False)
 
 
 def complete(root: Path) -> None:
-    """What Debian's packages leave to scripts that run at their installation."""
+    """Does what Debian's packages leave to their installation scripts."""
     for name in MERGED:
         if not (root / name).exists() and (root / "usr" / name).exists():
             (root / name).symlink_to(f"usr/{name}")

@@ -29,13 +29,13 @@ class Scope(StrEnum):
     THESE = ""
     """The named packages alone, whose programs use the machine's libraries."""
     WITH_MISSING = "-with-missing"
-    """And those that they need and this machine lacks."""
+    """This also includes the dependencies that this machine lacks."""
     WITH_DEPENDENCIES = "-whole"
     """All that they need, down to the C library."""
 
 
 INSTALLED = {Scope.WITH_MISSING: "/var/lib/dpkg/status", Scope.WITH_DEPENDENCIES: "/dev/null"}
-"""What apt takes for installed, and leaves out."""
+"""The status file whose packages apt treats as installed, and skips."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -88,7 +88,7 @@ def folder_of(names: Sequence[str], cache: Path, scope: Scope) -> Path:
 
 
 def folder_name(names: Sequence[str]) -> str:
-    """Readable and stable; another release of the distribution unpacks beside it."""
+    """Returns a readable, stable name that differs between releases of the distribution."""
     spelled = "+".join(names)
     short = spelled if len(spelled) <= 60 else spelled[:50].rstrip("+-")
     digest = hashlib.sha256(spelled.encode()).hexdigest()[:8]
@@ -122,7 +122,7 @@ def unpack(archive: Path, folder: Path, env: Mapping[str, str]) -> None:
 
 
 def keep_links_inside(folder: Path) -> None:
-    """Links to absolute places among these packages' files lead to the unpacked ones."""
+    """Redirects absolute links among these packages' files to the unpacked files."""
     for path in folder.rglob("*"):
         if path.is_symlink() and (wanted := path.readlink()).is_absolute():
             inside = folder / wanted.relative_to("/")

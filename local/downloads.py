@@ -23,7 +23,7 @@ HEADERS = {"User-Agent": "clickhouse-byoc"}
 SILENCE_TIMEOUT_S = 15
 MAX_CHECKSUM_FILE_BYTES = 1 << 20
 ALGORITHMS = {64: "sha256", 128: "sha512"}
-"""By the number of digits."""
+"""The key is the number of hex digits in a checksum."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -76,7 +76,7 @@ class Release:
 
 
 def published_checksum(checksums: str, archive: str) -> str:
-    """From lines as `sha256sum` prints them, or from a file that has only the checksum."""
+    """Parses the output of `sha256sum`, or a file that has only the checksum."""
     name = PurePosixPath(archive).name
     with open_url(checksums) as answer:
         text = answer.read(MAX_CHECKSUM_FILE_BYTES).decode()

@@ -1,10 +1,10 @@
-"""What can go wrong with the local cloud, said in two sentences: what it is, and what to do."""
+"""Errors of the local cloud. Each states the problem and its remedy."""
 
 from __future__ import annotations
 
 
 class LocalError(Exception):
-    """A failure that the user can answer."""
+    """A failure that the user can fix."""
 
     def __init__(self, problem: str, remedy: str) -> None:
         super().__init__(f"{problem} {remedy}")

@@ -46,8 +46,8 @@ class GoTool:
     companions: tuple[str, ...] = ()
     """Other programs that are built into the same folder. All are named after their packages."""
     hot_packages: tuple[str, ...] = ()
-    """Where the program spends its time. Only these and the standard library are compiled with
-    inlining, which takes almost twice as long."""
+    """The packages in which the program spends its time. Only these and the standard library are
+    compiled with inlining, which takes almost twice as long."""
 
     def digest(self) -> str:
         """Changes with anything that changes the binary."""
@@ -66,7 +66,8 @@ class GoTool:
         ]
 
     def sources(self) -> list[Path]:
-        """Several programs of one module are built each for itself."""
+        """Returns only this program's sources, because programs of one module are built
+        separately."""
         module = TOOLS_FOLDER / self.folder
         packages = [each for each in (self.package, *self.companions) if each.startswith(".")]
         own = (file for package in packages for file in (module / package).glob("*.go"))
@@ -208,7 +209,7 @@ OTEL_COLLECTOR = GoTool(
     link_flags="-s -w -X main.version=0.165.0",
     expected_s=120,
 )
-"""With the components that the agents for logs use."""
+"""This build has the components that the agents for logs use."""
 
 
 def module_source(tool: GoTool, module: str, env: Mapping[str, str]) -> Path:

@@ -59,7 +59,7 @@ def google_access(instance: Instance, env: Mapping[str, str]) -> dict[str, str]:
 
 
 def enable_services(instance: Instance) -> None:
-    """As the project's owner does before the first deployment."""
+    """Enables the APIs, as the project's owner does before the first deployment."""
     path = f"serviceusage/v1/projects/{DEFAULT_PROJECT}/services:batchEnable"
     as_owner(instance, "POST", path, {"serviceIds": list(APIS)})
 

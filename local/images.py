@@ -27,7 +27,7 @@ CONTROL_IMAGES = {
     GCP_IMAGES[ImageName.CONTROL].repository,
     AZURE_IMAGES[ImageName.CONTROL].repository,
 }
-"""As stacks name it that were made before the first release, and after it."""
+"""The names of the control image in stacks created before and after the first release."""
 
 
 def write_image_map(instance: Instance, programs: Programs, env: Mapping[str, str]) -> None:

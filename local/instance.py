@@ -1,4 +1,4 @@
-"""Where one checkout's local cloud lives: a state folder and a block of loopback addresses."""
+"""One checkout's local cloud: a state folder and a block of loopback addresses."""
 
 from __future__ import annotations
 
@@ -163,7 +163,7 @@ class Instance:
 
     @property
     def nodes_file(self) -> Path:
-        """The nodes of the process kubelet, if no cloud has node groups. It follows changes."""
+        """Lists the process kubelet's nodes if no cloud has node groups. The kubelet watches it."""
         return self.state_dir / "nodes.json"
 
     @property
@@ -189,7 +189,7 @@ class Instance:
 
     @property
     def internet_address(self) -> str:
-        """Of the servers that a real deployment finds on the internet."""
+        """Returns the address of the servers that a real deployment finds on the internet."""
         return f"127.{self.block}.0.5"
 
     @property
@@ -216,13 +216,13 @@ class Instance:
 
     @property
     def kubelet_names(self) -> tuple[str, ...]:
-        """Where kubelets answer: each node has an address of its own."""
+        """Returns the addresses on which kubelets listen; each node has its own."""
         nodes = ipaddress.ip_network(self.node_cidr).hosts()
         return (self.kubelet_address, *(str(address) for address in nodes))
 
     @property
     def credentials_endpoint(self) -> str:
-        """Of all loopback addresses the AWS SDKs send a pod's token to 127.0.0.1 alone."""
+        """The only loopback address to which the AWS SDKs send a pod's token is 127.0.0.1."""
         return f"127.0.0.1:{FIRST_CREDENTIALS_PORT + self.block}"
 
     @property
@@ -336,7 +336,7 @@ def instance_file(checkout: Path) -> Path:
 
 
 def write_atomically(file: Path, text: str, mode: int = 0o644) -> None:
-    """Replace `file` in one step: a reader or a crash never meets half of it."""
+    """Replaces `file` atomically, so that neither a reader nor a crash sees half of it."""
     file.parent.mkdir(parents=True, exist_ok=True)
     draft = file.with_name(f".{file.name}.{os.getpid()}")
     draft.touch(mode=mode)

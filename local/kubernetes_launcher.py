@@ -46,7 +46,7 @@ def main(words: Sequence[str]) -> int:
         running.append(start(etcd_argv(options)))
         wait_until(Path(ETCD_SOCKET).exists, running)
         running.append(start(api_server_argv(options)))
-        # The others give up on an API server that has not created its roles yet.
+        # The other components give up on an API server that has not created its roles yet.
         wait_until(lambda: is_ready(options), running)
         if not options.api_only:
             running.append(start(controller_manager_argv(options)))
@@ -153,7 +153,7 @@ def controller_manager_argv(options: argparse.Namespace) -> list[str]:
         f"--flex-volume-plugin-dir={pki / 'no-plugins'}",
         "--node-monitor-period=2s",
         "--node-monitor-grace-period=20s",
-        # Else a deleted namespace stays for half the grace period of its pods.
+        # Otherwise a deleted namespace stays for half the grace period of its pods.
         "--namespace-sync-period=3s",
         f"--controllers=*,{','.join(f'-{name}-controller' for name in off)}",
     ]

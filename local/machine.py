@@ -28,7 +28,7 @@ NAMESPACE_SETTINGS = {
 
 
 class Machine(NamedTuple):
-    """In the names that Go and most releases use."""
+    """A platform, in the names that Go and most releases use."""
 
     system: str
     processor: str

@@ -24,7 +24,7 @@ class NpmPackage:
     origin: ClassVar[str] = "npm"
 
     name: str
-    """Of the package, its program, and the folder in `tools` that pins it."""
+    """The name of the package, its program, and the folder in `tools` that pins it."""
     version: str
     node: Tool
 

@@ -26,7 +26,7 @@ class Source(Protocol):
 
     @property
     def version(self) -> str:
-        """Empty if the source decides it."""
+        """Returns an empty string if the source decides the version."""
 
     def program(self, cache: Path) -> Path:
         """Exists once it has been fetched."""
@@ -42,7 +42,7 @@ class Tool:
     name: str
     sources: tuple[Source, ...]
     on_path: tuple[str, ...] = ()
-    """Its names on PATH. None for a program that only this project builds."""
+    """The program's names on PATH; empty if only this project builds it."""
     companions: tuple[str, ...] = ()
     oldest: str = "0"
     """An older version on PATH is not used."""

@@ -54,7 +54,7 @@ def ensure_managed_zone(instance: Instance) -> str:
 
 
 def ensure_azure_zone(instance: Instance) -> str:
-    """In a resource group of its own, as a customer's zone is."""
+    """Creates the zone in its own resource group, like a customer's zone."""
     arm, group = azure_cloud.as_owner(instance), f"/subscriptions/{SUBSCRIPTION}/resourceGroups/dns"
     zone = f"{group}/providers/Microsoft.Network/dnsZones/{INGRESS_DOMAIN}"
     arm.call("PUT", group, {"location": azure_cloud.REGION})

@@ -22,7 +22,7 @@ from clickhouse_byoc.local.instance import Instance, write_atomically
 CA_FILE_VARIABLE = "SSL_CERT_FILE"
 VALIDITY = datetime.timedelta(days=365)
 INGRESS_DOMAIN = "clickhouse.test"
-"""As in Pulumi.local.yaml."""
+"""This matches Pulumi.local.yaml."""
 SIGNS_CERTIFICATES = x509.KeyUsage(
     digital_signature=True,
     key_cert_sign=True,
@@ -57,7 +57,7 @@ PROXY = Identity(file="kube-proxy", user="system:kube-proxy")
 
 
 def node_identity(name: str) -> Identity:
-    """What the API server's authorization of nodes goes by."""
+    """Returns the identity that the API server's node authorizer expects."""
     return Identity(file=name, user=f"system:node:{name}", group="system:nodes")
 
 

@@ -23,11 +23,11 @@ class Plugin:
     module: str
     what: str
     sdk: str | None = None
-    """The Python distribution of a resource plugin, whose version this one goes by."""
+    """The Python distribution of a resource plugin, whose version the stand-in reports."""
 
     @property
     def home_folder(self) -> str | None:
-        """Where the engine looks in its home; there it asks for no warning, as it does for PATH."""
+        """Returns the plugin's folder in the engine's home. Unlike PATH, it causes no warning."""
         if self.sdk is None:
             return None
         name = self.executable.removeprefix("pulumi-resource-")

@@ -19,7 +19,7 @@ REQUIRED = (catalog.PULUMI, catalog.KUBERNETES, catalog.ETCD, catalog.BUBBLEWRAP
 OF_CLOUD = {Cloud.AZURE: (catalog.AZURITE, catalog.AZURERM), Cloud.KUBERNETES: (catalog.SEAWEEDFS,)}
 """Fetched only for that cloud."""
 FOR_PODS = (catalog.PROMETHEUS, catalog.ALERTMANAGER, catalog.HAPROXY)
-"""If one cannot be had, the local cloud still starts, and its pods say why they do not."""
+"""If one is unavailable, the local cloud still starts, and its pods report why they cannot."""
 
 
 class Kind(StrEnum):
@@ -48,7 +48,7 @@ class Programs:
     """Everything that `up` needs before it starts a process."""
 
     required: Mapping[str, FoundProgram]
-    """By the name of the tool."""
+    """The keys are tool names."""
     prometheus: Program
     alertmanager: Program
     haproxy: Program

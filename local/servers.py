@@ -46,9 +46,9 @@ class Server:
     ready_within_s: float
     stops_within_s: float
     relayed: bool = False
-    """Another part listens at the address and passes connections on."""
+    """If true, another part listens at the address and forwards connections."""
     authority: str = "ca.crt"
-    """The file in the folder of certificates that has signed its own."""
+    """The file, in the certificate folder, of the CA that signed the server's certificate."""
 
 
 def kubernetes_launcher(programs: Path, etcd: Path) -> list[str]:
@@ -113,7 +113,7 @@ def azure_argv(instance: Instance) -> list[str]:
 
 
 def cloud_of_nodes(instance: Instance) -> tuple[str, ...]:
-    """Where the kubelet finds its nodes and the identities of its pods."""
+    """Returns the flags that tell the kubelet where to find its nodes and its pods' identities."""
     match instance.cloud:
         case Cloud.AWS:
             address = instance.credentials_endpoint
@@ -227,7 +227,7 @@ SERVERS = (AWS, GCP, AZURE, KUBERNETES, KUBELET, CONTROL_PLANE)
 
 
 def emulators(instance: Instance) -> tuple[Server, ...]:
-    """A cluster without a cloud has none."""
+    """A cluster without a cloud has no emulators."""
     return (CLOUDS[instance.cloud],) if instance.cloud in CLOUDS else ()
 
 
@@ -271,7 +271,7 @@ def wait_until_healthy(server: Server, instance: Instance, running: RunningProce
 
 
 def is_healthy(server: Server, instance: Instance) -> bool:
-    """Whether the server answers 200, and over TLS that it is ours, by certificate."""
+    """Whether the server answers 200 and, over TLS, presents a certificate of our CA."""
     url = server.health_url(instance)
     authority = instance.pki_dir / server.authority
     if url.startswith("https:") and not authority.exists():

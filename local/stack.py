@@ -1,4 +1,4 @@
-"""The Pulumi stack on the local cloud, which is made with it and goes with it."""
+"""The Pulumi stack on the local cloud, which is created and deleted with it."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What of the local cloud is there, how genuine it is, how it is and what memory it takes."""
+"""The status of each part of the local cloud: whether it is genuine, its health and its memory."""
 
 from __future__ import annotations
 

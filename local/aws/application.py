@@ -40,14 +40,14 @@ CREDENTIAL_SCOPE = re.compile(r"Credential=[^/]+/\d+/[^/]+/([^/]+)/aws4_request"
 def make_application(eks: EksSettings) -> LocalApplication:
     routes = extend_moto(eks)
     moto: Any = DomainDispatcherApplication(create_backend_app)
-    # It lists moto's folders and tries all URL patterns: a fifth of the time of a request.
+    # The lookup lists moto's folders and tries all URL patterns: a fifth of a request's time.
     moto.get_backend_for_host = lru_cache(moto.get_backend_for_host)
     return LocalApplication(moto, routes)
 
 
 class LocalApplication:
-    """moto's models are not made for threads: calls that are not for S3 take turns, which costs
-    nothing under one interpreter lock and spares half-written state."""
+    """Serializes all calls except those for S3, because moto's models are not thread-safe. This
+    costs nothing under the GIL, and avoids half-written state."""
 
     def __init__(self, moto: Any, routes: Mapping[str, Route]) -> None:
         self.moto = moto
@@ -112,7 +112,8 @@ class LocalApplication:
         except Exception as error:
             log.exception("%s failed", request_name(environ, service))
             return failure(environ, service, 500, "InternalFailure", f"the local AWS: {error!r}")
-        # Every path is a key to S3, and a HEAD of one that is missing has no page to tell by.
+        # To S3 every path is a key, and a HEAD of a missing key has no body to tell the cases
+        # apart.
         if service != "s3" and is_unknown_path(response):
             what = f"{environ['REQUEST_METHOD']} {environ.get('PATH_INFO', '')}"
             reason = f"the local AWS does not implement {what} of {service or 's3'}"
@@ -127,9 +128,9 @@ QUERIES_WITH_RELEVANT_BODY = frozenset({"delete", "replication"})
 
 
 def buffer_body(environ: Environ) -> bytes:
-    """The body that says what is asked. An object's content is left in its stream, and of S3's
-    documents only those matter that name objects to delete, a role to pass, or a new bucket's
-    tags."""
+    """Returns the body if it describes the request. An object's content stays in its stream. Of
+    S3's documents, only those are read that name objects to delete, a role to pass, or a new
+    bucket's tags."""
     asked = parse_qs(environ.get("QUERY_STRING", ""), keep_blank_values=True)
     of_bucket = "/" not in environ.get("PATH_INFO", "").strip("/")
     creates_bucket = environ["REQUEST_METHOD"] == "PUT" and of_bucket and not asked

@@ -1,4 +1,4 @@
-"""Names that S3 gives to no new bucket. The emulator looks at their length alone."""
+"""Names that S3 refuses for new buckets. moto only checks their length."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ RESERVED_SUFFIXES = ("-s3alias", "--ol-s3", ".mrap", "--x-s3", "--table-s3")
 
 
 def is_accepted(name: str) -> bool:
-    """By the naming rules of general purpose buckets in the S3 user guide."""
+    """Applies the naming rules of general purpose buckets in the S3 user guide."""
     return (
         VALID_NAME.fullmatch(name) is not None
         and ADDRESS.fullmatch(name) is None

@@ -1,5 +1,5 @@
-"""Bucket policies with their conditions: moto looks at actions and resources alone, so that a
-statement which refuses plain HTTP would refuse everything."""
+"""Evaluates the conditions of bucket policies. moto only checks actions and resources, so a
+statement that denies plain HTTP would deny everything."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ def parse_policy(document: bytes) -> IAMPolicy:
 
 
 def applicable_statements(document: dict[str, Any]) -> dict[str, Any]:
-    """The statements whose conditions hold for a request here."""
+    """Keeps only the statements whose conditions hold for a local request."""
     statements = document["Statement"]
     if not isinstance(statements, list):
         statements = [statements]

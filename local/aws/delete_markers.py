@@ -1,4 +1,4 @@
-"""Delete markers that go with their bucket: moto forgets that they are no objects."""
+"""Lets delete markers be deleted with their bucket; moto mistakes them for objects."""
 
 from __future__ import annotations
 
@@ -10,4 +10,4 @@ def extend_delete_markers() -> None:
 
 
 def dispose(marker: FakeDeleteMarker, garbage: bool = False) -> None:
-    """A marker holds no file: nothing has to be closed."""
+    """A marker holds no file, so there is nothing to close."""

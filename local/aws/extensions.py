@@ -1,4 +1,4 @@
-"""What is put into moto when the server starts: one line per gap."""
+"""The extensions that are patched into moto when the server starts, one line per gap."""
 
 from __future__ import annotations
 

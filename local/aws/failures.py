@@ -50,7 +50,7 @@ def is_unknown_path(response: Response) -> bool:
 
 
 def request_name(environ: dict[str, Any], service: str) -> str:
-    """How a log calls a request; never with its parameters, which may hold secrets."""
+    """Names a request for the log, without its parameters, which may hold secrets."""
     target = environ.get("HTTP_X_AMZ_TARGET")
     if target:
         return f"{service} {target}"

@@ -1,4 +1,4 @@
-"""ARNs of load balancers tell their type, which moto takes for `application` always."""
+"""Puts the type into the ARNs of load balancers; moto always uses `application`."""
 
 from __future__ import annotations
 

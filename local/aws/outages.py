@@ -29,7 +29,7 @@ class Outage:
 
 @dataclass(kw_only=True)
 class Outages:
-    """Written under the application's turn for control calls, and read by S3's threads."""
+    """Control calls write this under the application's lock, and S3's threads read it."""
 
     services: Mapping[str, Outage] = field(default_factory=dict)
 

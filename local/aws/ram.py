@@ -85,7 +85,7 @@ class LocalRamResponse(ResourceAccessManagerResponse):
         return json.dumps({"resources": told})
 
     def disassociate_resource_share(self) -> str:
-        """Its receiver leaves the share."""
+        """Lets the receiving account leave the share."""
         wanted = self._get_param("resourceShareArn")
         share = next((s for s in self.offered_shares() if s.arn == wanted), None)
         if share is None:

@@ -1,4 +1,5 @@
-"""Whether a bucket takes the access logs of others: its policy may also speak of everybody."""
+"""Decides whether a bucket accepts access logs. Its policy may also have statements for
+everybody."""
 
 from __future__ import annotations
 
@@ -10,7 +11,7 @@ LOGGING = "logging.s3.amazonaws.com"
 
 
 def admits_logs(target_bucket: FakeBucket, target_prefix: str | None) -> bool:
-    """Some statement lets the logging service put objects there; where exactly is not looked at."""
+    """Checks that a statement lets the logging service put objects; the resource is ignored."""
     document = json.loads(target_bucket.policy.decode()) if target_bucket.policy else {}
     for statement in document.get("Statement", []):
         principal = statement.get("Principal", {})

@@ -1,4 +1,4 @@
-"""A bucket's replication, told as it was set: moto keeps every field and tells half of them."""
+"""Returns a bucket's replication as it was set. moto stores every field but returns only half."""
 
 from __future__ import annotations
 

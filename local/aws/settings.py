@@ -1,4 +1,4 @@
-"""What the local AWS is told when it starts."""
+"""Startup settings of the local AWS."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ class EksSettings:
     """The PEM bundle in base64, as DescribeCluster answers it."""
     issuer: str
     addon_pods: AddonPods | None = None
-    """Without it, add-ons are only recorded."""
+    """If not set, add-ons are only recorded."""
 
 
 def eks_settings(endpoint: str, ca_file: Path | None, issuer: str) -> EksSettings:

@@ -1,4 +1,4 @@
-"""Queues keep their policy when something else of them is changed."""
+"""Keeps a queue's policy when its other attributes change."""
 
 from __future__ import annotations
 

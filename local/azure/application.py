@@ -24,9 +24,9 @@ from clickhouse_byoc.local.azure.zone_file import zone_file
 log = logging.getLogger(__name__)
 
 CREDENTIAL_WRITE_S = 0.05
-"""Long enough for a concurrent write to meet it."""
+"""A write takes this long so that a concurrent write can conflict with it."""
 FULL_GROUP_PAUSE_S = 0.2
-"""The provider, which does not pause here, lists a group until it is empty before it deletes it."""
+"""Before it deletes a group, the provider lists it without pausing until it is empty."""
 
 
 class LocalAzure:
@@ -64,7 +64,7 @@ class LocalAzure:
         except AzureError as error:
             refusal = error
         except (AttributeError, LookupError, TypeError, ValueError) as error:
-            # Not 500, which the provider would repeat for minutes.
+            # Avoid 500, which the provider would retry for minutes.
             log.exception("%s %s", request.method, request.path)
             refusal = AzureError(400, "InvalidRequestContent", f"Cannot read the body: {error!r}")
         if refusal.status not in (401, 404):

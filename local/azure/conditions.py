@@ -16,7 +16,7 @@ class Facts:
     action: str
     sub_operation: str
     attributes: Mapping[str, str]
-    """By full name in lower case."""
+    """The keys are full names in lower case."""
 
 
 Condition = Callable[[Facts], bool]

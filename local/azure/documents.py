@@ -78,7 +78,7 @@ def at(document: Any, path: str, default: Any = None) -> Any:
 
 
 def merged(base: Document, changes: Document) -> Document:
-    """A copy, in which null and empty texts do not replace a value."""
+    """Returns a merged copy. Nulls and empty strings do not replace an existing value."""
     result = copy.deepcopy(base)
     for key, value in changes.items():
         if isinstance(value, dict) and isinstance(result.get(key), dict):

@@ -167,7 +167,7 @@ def is_signed(key: bytes, token: str) -> bool:
 
 
 def claims_of(token: str) -> Document:
-    """Not verified; empty if the token is not a JWT."""
+    """Returns the claims without verifying them, or none if the token is not a JWT."""
     try:
         return dict(json.loads(decode(token.split(".")[1])))
     except (IndexError, TypeError, ValueError):

@@ -15,7 +15,8 @@ ADMINS = "44444444-4444-4444-8444-444444444444"
 CLIENT_SECRET = "local"  # noqa: S105 - of every local application
 CA_FILE = "azure-ca.crt"
 PROXY = "BYOC_LOCAL_AZURE_PROXY"
-"""The local plugin sends the provider through it, which insists on the host names of vaults."""
+"""The local plugin routes the provider through this proxy, because the provider insists on the host
+names of vaults."""
 PROVIDER_SETTINGS = {
     "ARM_USE_CLI": "false",
     "ARM_USE_MSI": "false",
@@ -28,7 +29,7 @@ PROVIDER_SETTINGS = {
 
 @dataclass(frozen=True, kw_only=True)
 class Addresses:
-    """Where a local Azure listens."""
+    """The addresses on which a local Azure listens."""
 
     address: str
     ca_file: Path
@@ -51,7 +52,7 @@ class Addresses:
         return f"http://{self.address}:{self.proxy_port}"
 
     def endpoints(self) -> dict[str, str]:
-        """Without a login."""
+        """Returns the environment variables for the endpoints, without credentials."""
         return {
             endpoints.AUTHORITY: f"{self.url}/",
             endpoints.RESOURCE_MANAGER: f"{self.address}:{self.port}",

@@ -44,7 +44,7 @@ def access_review(store: Store, review: Document) -> Document:
 
 
 def action(spec: Document) -> str:
-    """Of subresources, only exec has an action of its own."""
+    """The only subresource with its own action is exec."""
     asked = spec.get("resourceAttributes") or spec["nonResourceAttributes"]
     verb = VERBS.get(asked["verb"], f"{asked['verb']}/action")
     if asked.get("subresource") == "exec":

@@ -24,7 +24,7 @@ IN_REGION = r"locations/(?P<region>\w+)"
 @dataclass(frozen=True, kw_only=True)
 class Lookup:
     action: str
-    """Empty if any role will do."""
+    """This is empty if any role will do."""
     answer: Callable[..., Document]
 
 

@@ -72,7 +72,7 @@ def is_flat(kind: Kind) -> bool:
 
 
 def write(store: Store, caller: str, path: ResourcePath, body: Document) -> Entry:
-    """All or nothing, also with the children in the body."""
+    """Writes atomically, including the children in the body."""
     before = dict(store.entries)
     try:
         return write_with_children(store, caller, path, body)
@@ -179,7 +179,7 @@ def replace_children(change: Change, collection: str, children: list[Document]) 
 
 
 def delete(store: Store, entry: Entry) -> None:
-    """A resource group goes with all that is in it."""
+    """Deleting a resource group deletes everything in it."""
     is_group = same(entry.path.type, GROUPS)
     inside = store.below(entry.id) if is_group else []
     going = [entry, *(each for each in inside if same(each.path.parent, entry.id))]

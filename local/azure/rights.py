@@ -29,7 +29,7 @@ class Right:
 
 @cache
 def built_in_roles() -> dict[str, Document]:
-    """The properties of each, by its GUID."""
+    """Returns the properties of each role, keyed by its GUID."""
     roles = json.loads(Path(__file__).with_name("roles.json").read_text())["roles"]
     common = {"type": "BuiltInRole", "assignableScopes": ["/"]}
     return {guid: role | common for guid, role in roles.items()}
@@ -44,7 +44,7 @@ def find_role(store: Store, id_: str) -> Document | None:
 
 
 def assignments_of(store: Store, principal: str) -> Iterator[Entry]:
-    """Those in effect, also through groups."""
+    """Yields the assignments in effect, including those inherited through groups."""
     ids = {principal.lower(), *(group.lower() for group in groups_of(store, principal))}
     for each in store.of_type(ASSIGNMENTS):
         if each.properties["principalId"].lower() in ids and each.effective_at <= time.monotonic():

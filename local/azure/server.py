@@ -42,7 +42,7 @@ def ensure_certificates(folder: Path, address: str) -> ssl.SSLContext:
 async def serve(
     azure: LocalAzure, addresses: Addresses, azurite: Path | None
 ) -> AsyncIterator[None]:
-    """Resource Manager starts last, so that its health stands for all."""
+    """Resource Manager starts last, so that its health check covers all servers."""
     address = addresses.address
     tls = ensure_certificates(addresses.ca_file.parent, address)
     async with AsyncExitStack() as stack:

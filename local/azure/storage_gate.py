@@ -1,4 +1,4 @@
-"""Answers the storage door from the store of Resource Manager."""
+"""Answers the storage gateway from the store of Resource Manager."""
 
 from __future__ import annotations
 

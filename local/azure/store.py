@@ -1,4 +1,4 @@
-"""All that a local Azure remembers."""
+"""The state of a local Azure."""
 
 from __future__ import annotations
 
@@ -32,18 +32,18 @@ class Settings:
     aks_public_key_file: Path | None = None
     """Verifies the tokens of pods."""
     enforcing: bool = True
-    """If not, a missing right is only recorded."""
+    """If false, a missing right is only recorded."""
     assignment_delay_s: float = 0
-    """Until a role assignment that is created from now on takes effect."""
+    """The delay before a newly created role assignment takes effect."""
     quotas: dict[str, int] = field(default_factory=dict)
-    """By the names in `usages`, such as cores or standardDSv5Family."""
+    """The keys are the names in `usages`, such as cores or standardDSv5Family."""
     restrictions: dict[str, list[str]] = field(default_factory=dict)
     """The zones in which a VM size is closed to the subscription; none means the whole region."""
     day: str = ""
     """APIs that are retired on this ISO date are refused. It never follows the calendar, because
     the provider of the tests is older than that of users."""
     closed_regions: list[str] = field(default_factory=list)
-    """They accept only resource groups, as for a tenant that is new there."""
+    """These regions accept only resource groups, as for a tenant that is new there."""
     unregistered: list[str] = field(default_factory=list)
     taken_names: list[str] = field(default_factory=list)
     """Global names that other customers hold."""
@@ -105,13 +105,13 @@ class Store:
         return entry
 
     def seed(self, id_: str, body: Document) -> Entry:
-        """Without any check."""
+        """Adds a resource without any check."""
         path = parse(id_)
         named = {"id": path.text, "name": path.name, "type": path.type}
         return self.add(Entry(path=path, body=body | named))
 
     def remove(self, id_: str) -> list[Entry]:
-        """With all that is below it."""
+        """Removes the resource and everything below it."""
         return [self.entries.pop(each.id.lower()) for each in self.below(id_)]
 
     def below(self, scope: str) -> list[Entry]:

@@ -12,7 +12,7 @@ def zone_file(store: Store) -> str:
 
 
 def records(store: Store) -> Iterator[tuple[str, str, str]]:
-    """Of the types that a deployment and its certificates need."""
+    """Yields only the record types that a deployment and its certificates need."""
     for zone in store.of_type(ZONES):
         server = zone.properties["nameServers"][0]
         yield f"{zone.path.name}.", "SOA", f"{server} hostmaster.{server} 1 3600 300 2419200 1"

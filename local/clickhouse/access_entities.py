@@ -58,7 +58,7 @@ class AccessEntities:
         return [unpack_uuid(content[at : at + ID_BYTES]) for at in range(0, len(content), ID_BYTES)]
 
     def text(self, identity: uuid.UUID) -> str | None:
-        """The statements that make the entity; None when there is none."""
+        """Returns the statements that create the entity, or None if it does not exist."""
         key = pack_uuid(identity)
         entity = self.pointer(FUNCTIONS[READ], self.control, ctypes.addressof(key), 0)
         if not entity.target:
@@ -69,7 +69,7 @@ class AccessEntities:
         return self.take_string(out.raw)
 
     def put(self, identity: uuid.UUID, text: str) -> None:
-        """Make it, or make it anew under the same identity."""
+        """Creates the entity, or replaces the one with the same ID."""
         definition = StringArgument(text)
         source = StringArgument(str(identity))
         entity = self.pointer(DESERIALIZE, definition.address, source.address)
@@ -104,7 +104,7 @@ class AccessEntities:
             self.library.call(RELEASE_WEAK, owner)
 
     def take_string(self, raw: bytes) -> str:
-        """The text of a string that the engine gave away."""
+        """Decodes a string that the engine handed over, and frees it."""
         if raw[23] < 0x80:
             return raw[: raw[23]].decode()
         start, length, _ = struct.unpack("<QQQ", raw)

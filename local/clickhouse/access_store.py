@@ -1,4 +1,4 @@
-"""Where access entities are kept: in Keeper for all replicas, or in a folder of this one."""
+"""Stores access entities, in Keeper for all replicas, or in a folder of this one."""
 
 from __future__ import annotations
 
@@ -53,7 +53,7 @@ class FolderStore:
         (self.folder / f"{identity}.sql").unlink(missing_ok=True)
 
     def close(self) -> None:
-        """Nothing is open."""
+        """There is nothing to close."""
 
 
 class KeeperStore:
@@ -74,7 +74,7 @@ class KeeperStore:
         self.client.start_async().wait(CONNECT_TIMEOUT_S)
 
     def load(self) -> dict[uuid.UUID, str]:
-        """Also asks to be told of the next change."""
+        """Also sets a watch for the next change."""
         from kazoo.exceptions import NoNodeError
 
         self.answer(self.client.ensure_path_async(self.path))

@@ -1,8 +1,8 @@
-"""Users made by SQL, kept: what changes in the engine goes to the store, what others change in the
-store comes to the engine.
+"""Persists users created by SQL: changes in the engine go to the store, and others' changes in the
+store come to the engine.
 
-The server program does this inside its storages of access entities, which the embedded engine
-lacks; here a change reaches the store, and the other replicas, a moment after the statement's end.
+The server program does this inside its access storages, which the embedded engine lacks. Here a
+change reaches the store and the other replicas shortly after the statement ends.
 """
 
 from __future__ import annotations
@@ -42,8 +42,8 @@ class AccessSync:
         self.problem = ""
 
     def start(self, stopping: threading.Event) -> None:
-        """To be called when the engine holds what users.xml has, and nothing else; returns when
-        the store's entities are there. The server program does not serve without them either."""
+        """Call this when the engine holds only the entities of users.xml. It returns once the
+        store's entities are loaded; the real server does not serve without them either."""
         self.configured = set(self.entities.ids())
         self.attempt()
         while self.store is None and not stopping.wait(SETTLE_S):
@@ -51,7 +51,7 @@ class AccessSync:
         self.thread.start()
 
     def stop(self) -> None:
-        """Hand on the last changes."""
+        """Stops after pushing the last changes to the store."""
         self.ended.set()
         self.changed.set()
         if self.thread.ident:
@@ -71,7 +71,7 @@ class AccessSync:
             self.attempt()
 
     def attempt(self) -> None:
-        """A store that is away is asked again at the next look, in a new session."""
+        """Synchronizes once. An unreachable store is retried next time, in a new session."""
         problem = ""
         try:
             self.follow_passwords()

@@ -20,10 +20,10 @@ START_SLOT, START = 79, 0x135FFE80
 APPLY, APPLY_CODE = 0x136062C0, "554157415641554154534883ec78"
 NAME_FIELD, STRING_BYTES = 0x18, 24
 SET_SLOT = 10
-"""In the virtual table of a configuration."""
+"""The slot in the virtual table of a configuration."""
 DISKS = "storage_configuration.disks"
 INTERVAL_S = 2
-"""As the server's."""
+"""The real server uses the same interval."""
 
 
 class DiskReload:
@@ -37,7 +37,7 @@ class DiskReload:
             library.precede_slot(OBJECT_DISK_TABLE + 8 * START_SLOT, START, callback)
 
     def capture_disk(self, disk: int) -> None:
-        """Those of the configuration live as long as the process."""
+        """Keeps only disks of the configuration, because they live as long as the process."""
         name = string_at(disk + NAME_FIELD)
         if self.config.has(f"{DISKS}.{name}"):
             self.disks.setdefault(name, disk)

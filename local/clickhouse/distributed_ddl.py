@@ -23,7 +23,7 @@ HOLD = b"\xf0\x48\xff\x47\x08\xc3"  # lock inc [rdi + 8]: one owner more
 
 
 def start(library: Library, config: ServerConfig, engine_config: int) -> None:
-    """Make the worker and hand it to the engine, which ends it when it stops."""
+    """Creates the worker and hands it to the engine, which stops it on shutdown."""
     for address, code in ((MAKE, MAKE_CODE), (START, START_CODE), (GET, GET_CODE)):
         library.expect(address, code)
     context, owner = server_setup.global_context(library)

@@ -53,7 +53,7 @@ ACCESS_DEFAULTS = {
     "access_control_improvements.table_engines_require_grant": "0",
     "access_control_improvements.throw_on_invalid_replicated_access_entities": "0",
 }
-"""The server's. clickhouse-local turns them on."""
+"""These are the server's defaults; clickhouse-local turns the settings on."""
 USER_PATH = f"users.{INTERNAL_USER}"
 INTERNAL_USER_VALUES = {
     f"profiles.{INTERNAL_USER}.log_queries": "0",
@@ -88,7 +88,7 @@ def write(config: ServerConfig, listeners: Listeners) -> EngineFiles:
 
 
 def write_users(config: ServerConfig, folder: Path) -> Path:
-    """users.xml with one user more, for the engine's own session."""
+    """Writes users.xml with an extra user for the engine's own session."""
     named = config.text("users_config") or config.text("user_directories.users_xml.path")
     file = config.main_file.parent / (named or "users.xml")
     if not file.is_file():
@@ -98,7 +98,7 @@ def write_users(config: ServerConfig, folder: Path) -> Path:
 
 
 def profile_values(users: ServerConfig) -> dict[str, str]:
-    """clickhouse-local starts sessions with some settings of its own: set them back."""
+    """Restores the server's defaults for the session settings that clickhouse-local overrides."""
     names = sorted({profile.tag for root in users.roots for profile in root.findall("profiles/*")})
     defaults = SERVER_DEFAULTS | {"poll_interval": str(POLL_INTERVAL_S)}
     return {
@@ -150,7 +150,8 @@ def listeners_of(config: ServerConfig) -> Listeners:
 
 
 def ensure_system_database(data: Path) -> None:
-    """As the server makes it at its first start: on disk, so that its logs outlive the process."""
+    """Creates it on disk, as the server does at its first start, so that logs outlive the
+    process."""
     metadata = data / "metadata"
     statement = metadata / "system.sql"
     if statement.exists():

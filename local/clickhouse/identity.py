@@ -1,5 +1,4 @@
-"""What the engine takes for this machine's name and address: the pod's, for pods share the
-machine."""
+"""Makes the engine use the pod's host name and address, because all pods share one machine."""
 
 from __future__ import annotations
 
@@ -12,7 +11,7 @@ from clickhouse_byoc.local.clickhouse.library import Library
 HOST_NAME_IMPORT = 0x21156808
 NODE_NAME_IMPORT = 0x21155B70
 NODE_NAME_OFFSET, NODE_NAME_BYTES = 65, 65
-# Which loopback addresses are this machine's: those that begin with 127 and go on with 0 and 1.
+# This check treats an address as local if it begins with 127 and its other bytes are 0 or 1.
 IS_LOCAL = 0x10DD2076
 IS_LOCAL_CODE = "80387f0f8550010000807801010f8746010000807802010f873c010000807803020f92c0"
 IS_LOCAL_END = 0x10DD21D1
@@ -45,7 +44,7 @@ def set_name(library: Library, name: str) -> None:
 
 
 def set_address(library: Library, address: str) -> None:
-    """The pod's address is local and the other pods' are not, though all are the loopback's."""
+    """Makes the pod's address local and other pods' remote, although all are loopback addresses."""
     # cmp dword [rax], ours; sete cl; cmp dword [rax], 127.0.0.1; sete al; or al, cl; jmp
     code = b"\x81\x38" + socket.inet_aton(address) + b"\x0f\x94\xc1"
     code += b"\x81\x38" + socket.inet_aton("127.0.0.1") + b"\x0f\x94\xc0\x08\xc8\xe9"

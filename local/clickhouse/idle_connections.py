@@ -23,7 +23,7 @@ TCP_INFO_BYTES = 56
 
 
 def end_idle(port: int) -> None:
-    """Until the process ends."""
+    """Starts a thread that closes idle connections until the process ends."""
     threading.Thread(
         target=end_idle_forever, args=[port], name="idle connections", daemon=True
     ).start()

@@ -65,7 +65,7 @@ class InsertQueue:
         set_numbers(queue + SHARD_COUNT, 1)
         set_numbers(queue + SHARDS, shard, shard + SHARD_BYTES)
         set_numbers(queue + HISTORIES, history, history + HISTORY_BYTES)
-        set_numbers(queue + LOGGER, number_at(shared))  # that of the context
+        set_numbers(queue + LOGGER, number_at(shared))  # the context's logger
         self.library.call(MAKE_POOL, queue + POOL, *POOL_METRICS, THREADS)
         self.thread.start()
         set_numbers(shared + QUEUE_FIELD, queue)

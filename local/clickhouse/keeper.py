@@ -1,4 +1,5 @@
-"""clickhouse-keeper where there is none: its arguments and configuration, served by ZooKeeper."""
+"""A stand-in for clickhouse-keeper that accepts its arguments and configuration, and runs
+ZooKeeper."""
 
 from __future__ import annotations
 
@@ -31,7 +32,7 @@ STOPPED_BY_SIGNAL = {128 + number for number in STOP_SIGNALS}
 BAD_ARGUMENTS = 36
 POLL_INTERVAL_S = 0.1
 WAITING_PORT_OFFSET = 10_000
-"""Added to the port for clients of a member that waits to be taken in."""
+"""The offset of the client port of a member that is waiting to join."""
 PR_SET_PDEATHSIG = 1
 LOG_LEVELS = {"trace": "trace", "debug": "debug", "information": "error", "warning": "error"}
 
@@ -134,11 +135,11 @@ def read_members(config: ServerConfig) -> list[Member]:
 
 
 def write_files(settings: Settings) -> Path:
-    """zoo.cfg and myid; returns the former.
+    """Writes zoo.cfg and myid, and returns the path of zoo.cfg.
 
-    ZooKeeper takes clients before it belongs to its ensemble, and Keeper does not. So a member that
-    the others do not know gets another port for them; when its leader takes it in, the ensemble's
-    configuration moves it to its own.
+    Unlike Keeper, ZooKeeper accepts clients before it has joined its ensemble. So a member that the
+    others do not know gets a different client port. Once the leader adds it, the ensemble's
+    configuration moves it to the usual one.
     """
     for folder in (settings.snapshots, settings.logs):
         folder.mkdir(parents=True, exist_ok=True)
@@ -163,7 +164,8 @@ def write_files(settings: Settings) -> Path:
 
 
 def is_known(settings: Settings) -> bool:
-    """To the other members, as far as any of them answers; the first ones begin together."""
+    """Returns whether the other members list this one. If none answers, it counts as known, because
+    the first members start together."""
     others = (member for member in settings.members if member != settings.own)
     answers = (current_members(member.host, settings.client_port) for member in others)
     there = next(filter(None, answers), None)
@@ -171,7 +173,7 @@ def is_known(settings: Settings) -> bool:
 
 
 def run(settings: Settings, arguments: argparse.Namespace, env: Mapping[str, str]) -> int:
-    """Stand before ZooKeeper: pass signals on, serve metrics, end as it ends."""
+    """Supervises ZooKeeper: forwards signals, serves metrics, and exits when it does."""
     superuser, config_file = Superuser(), Path(arguments.config_file)
     argv = zookeeper.command(
         arguments.java,
@@ -206,7 +208,7 @@ def run(settings: Settings, arguments: argparse.Namespace, env: Mapping[str, str
 
 
 def open_ports(settings: Settings) -> None:
-    """As Keeper does: when it has a leader or is one, or else after a time."""
+    """Opens the ports as Keeper does: once this member has or is a leader, or after a timeout."""
     waiting = threading.Event()
     until = time.monotonic() + settings.startup_timeout_s
     while time.monotonic() < until and not keeper_metrics.role_of(
@@ -218,7 +220,7 @@ def open_ports(settings: Settings) -> None:
 
 
 def start_child() -> None:
-    """In ZooKeeper's process, before it starts: it must not outlive this one."""
+    """Runs in ZooKeeper's process before it starts, so that it does not outlive this one."""
     ctypes.CDLL(None).prctl(PR_SET_PDEATHSIG, signal.SIGKILL)
     signal.pthread_sigmask(signal.SIG_UNBLOCK, STOP_SIGNALS)
 

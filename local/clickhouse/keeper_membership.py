@@ -1,5 +1,5 @@
-"""Keeper's way to other members, played to ZooKeeper: whoever leads compares the list in its file
-with the members there are, and takes in or lets go one by which they differ."""
+"""Emulates Keeper's membership changes on ZooKeeper. The leader compares the list in its file with
+the current members, and adds or removes one at a time."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ USER = "super"
 
 @dataclass(frozen=True)
 class Superuser:
-    """Who may change the members of one process; nobody else learns the password."""
+    """The user that may change the members of one process; nobody else learns the password."""
 
     password: str = field(default_factory=lambda: secrets.token_urlsafe(16), repr=False)
 
@@ -40,7 +40,7 @@ class Membership:
     client_port: int
     superuser: Superuser
     listed: Callable[[], Sequence[Member]]
-    """As the configuration file says now."""
+    """Returns the members that the configuration file currently lists."""
     published: str = ""
     """What this member has written to /keeper/config since it became the leader."""
 
@@ -92,7 +92,7 @@ class Membership:
 
 
 def next_members(there: Mapping[int, str], listed: Mapping[int, Member]) -> set[int]:
-    """One comes, or else one goes."""
+    """Adds one member, or removes one if there is none to add."""
     coming = sorted(listed.keys() - there.keys())
     going = sorted(there.keys() - listed.keys())
     if coming:
@@ -101,6 +101,6 @@ def next_members(there: Mapping[int, str], listed: Mapping[int, Member]) -> set[
 
 
 def current_members(address: str, port: int) -> dict[int, str]:
-    """What ZooKeeper says of each server that counts, by number."""
+    """Returns ZooKeeper's configuration line of each member, keyed by number."""
     text = keeper_metrics.send_command(address, port, "conf")
     return {int(n): said for n, said in re.findall(r"^server\.(\d+)=(\S+)$", text, re.MULTILINE)}

@@ -59,7 +59,7 @@ def serve(address: str, port: int, client_port: int, own: int) -> ThreadingHTTPS
             self.wfile.write(content)
 
         def log_message(self, *arguments: object) -> None:
-            """Requests are not worth a line."""
+            """Requests are not logged."""
 
     server = ThreadingHTTPServer((address, port), Handler)
     server.daemon_threads = True
@@ -68,8 +68,8 @@ def serve(address: str, port: int, client_port: int, own: int) -> ThreadingHTTPS
 
 
 def role_of(address: str, port: int) -> str:
-    """Empty while the member does not serve. `mntr` has it too, but sorts samples for each of its
-    percentiles."""
+    """Returns an empty string while the member does not serve. `mntr` has the role too, but sorts
+    samples for each of its percentiles."""
     found = ROLE.search(send_command(address, port, "srvr"))
     return found[1] if found else ""
 
@@ -93,7 +93,8 @@ def send_command(address: str, port: int, command: str) -> str:
 
 
 def metrics_text(report: dict[str, str], own: int, counted: Collection[int]) -> str:
-    """Of a member that ZooKeeper lets follow although nobody counts it, Keeper would say less."""
+    """Reports no role for a member that is not in `counted`: ZooKeeper lets it follow, but Keeper
+    would not report that."""
     state = report.get("zk_server_state", "") if own in counted else ""
     values = {ours: report[theirs] for theirs, ours in METRICS.items() if theirs in report}
     values |= {name: str(int(state == key)) for key, name in STATES.items()}

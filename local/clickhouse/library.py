@@ -41,7 +41,7 @@ class UnknownLibraryError(Exception):
 
 
 def check_build(path: Path) -> None:
-    """Cheap enough for every start: the linker's own identity of the build."""
+    """Compares the linker's build ID, which is cheap enough for every start."""
     with path.open("rb") as file:
         file.seek(BUILD_ID_OFFSET)
         found = file.read(len(BUILD_ID) // 2).hex()
@@ -53,7 +53,7 @@ def check_build(path: Path) -> None:
 
 
 def check_content(path: Path) -> None:
-    """Every byte of the file, once after it was fetched."""
+    """Verifies the checksum of the whole file, once after it is fetched."""
     with path.open("rb") as file:
         digest = hashlib.file_digest(file, "sha256").hexdigest()
     if digest != LIBRARY_SHA256:
@@ -85,7 +85,7 @@ class Library:
         return str(result.error_message()) if result.has_error() else ""
 
     def keep(self, value: Any) -> Any:
-        """Hold what the engine has the address of."""
+        """Keeps alive an object whose address the engine holds."""
         self._kept.append(value)
         return value
 
@@ -138,7 +138,7 @@ class Library:
         self.set_slot(address, expected, stub)
 
     def import_slot(self, address: int, symbol: str, replacement: int) -> None:
-        """Let calls of a libc function through this import entry come to `replacement`."""
+        """Redirects the calls of a libc function through this import entry to `replacement`."""
         found = struct.unpack("<Q", self.read(address, 8))[0]
         genuine = ctypes.cast(getattr(self._libc, symbol), ctypes.c_void_p).value
         if found != genuine:
@@ -146,8 +146,8 @@ class Library:
         self.write(address, struct.pack("<Q", replacement), executable=False)
 
     def callback(self, prototype: Any, function: Callable[..., Any]) -> int:
-        """The address of a Python function for the engine; its failure ends the process, for the
-        engine would go on half set up."""
+        """Returns the address of a Python function for the engine to call. An exception ends the
+        process, because the engine would otherwise continue half initialized."""
 
         def call_or_exit(*arguments: int) -> Any:
             try:
@@ -183,8 +183,8 @@ def jump(target: int) -> bytes:
 
 
 def before(callback: int, target: int) -> bytes:
-    """Call `callback` with the same six arguments, then go on to `target` as if nothing had
-    been."""
+    """Returns code that calls `callback` and then jumps to `target`, both with the same six
+    arguments."""
     saved = (0x57, 0x56, 0x52, 0x51)  # rdi, rsi, rdx, rcx
     push = b"\x55\x48\x89\xe5" + bytes(saved) + b"\x41\x50\x41\x51"
     pop = b"\x41\x59\x41\x58" + bytes(0x58 + (code - 0x50) for code in reversed(saved)) + b"\x5d"

@@ -40,15 +40,15 @@ class Listeners:
     role_ports: Mapping[Role, int]
 
     def listen_hosts(self) -> list[str]:
-        """The genuine host last: what the engine registers last is what it tells of itself."""
+        """The real host comes last, because the engine reports the last one that it registers."""
         return [*(self.placeholder_host(role) for role in self.role_ports), self.host]
 
     def placeholder_host(self, role: Role) -> str:
         return PLACEHOLDER_PREFIX + str(1 + list(Role).index(role))
 
     def real_address(self, host: str, port: int) -> tuple[str, int]:
-        """Where a socket that the engine binds to this address belongs; TCP has no further
-        roles and gets any free port."""
+        """Returns the real address for a socket that the engine binds to this one. TCP has no
+        further roles and gets any free port."""
         for role, role_port in self.role_ports.items():
             if host == self.placeholder_host(role):
                 return self.host, role_port if port == self.http_port else 0
@@ -71,7 +71,7 @@ def install(
 
 
 def place_sockets(library: Library, listeners: Listeners) -> None:
-    """Bind what belongs to a made-up host where its role belongs."""
+    """Binds the sockets of placeholder hosts to the real address of their role."""
     bind = ctypes.CDLL(None, use_errno=True).bind
 
     def place_and_bind(descriptor: int, address: int, length: int) -> int:

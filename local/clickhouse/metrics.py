@@ -14,7 +14,7 @@ from clickhouse_byoc.local.clickhouse.library import Library, UnknownLibraryErro
 TABLE = 0x20CAA490 + 16
 UPDATE = 0xE9F1AC0
 UPDATE_START = "554157415641554154534881ec080b0000"
-DAEMON_LOGS = 0xEA08648  # sizes of the log queues of the server program: this one has none
+DAEMON_LOGS = 0xEA08648  # sizes of the server's log queues; the embedded engine has none
 DAEMON_LOGS_START = "488d1dd1cf6813488b3b"
 AFTER_DAEMON_LOGS = 0xEA08755
 PREFIX = "ClickHouseAsyncMetrics_"

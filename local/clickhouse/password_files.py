@@ -29,7 +29,7 @@ class PasswordFiles:
     env: Mapping[str, str]
     seen: tuple[tuple[str, int], ...] = field(default=())
     settings: Mapping[str, str] = field(default_factory=dict)
-    """Of the profile that people have."""
+    """The settings of the profile for human users."""
 
     @classmethod
     def of(cls, config: ServerConfig) -> PasswordFiles:
@@ -40,7 +40,8 @@ class PasswordFiles:
         return found
 
     def file_versions(self) -> tuple[tuple[str, int], ...]:
-        """Where the files are, for a Secret's are replaced by others, and when they changed."""
+        """Returns each file's resolved path and modification time. The path matters because a
+        Secret's files are replaced, not modified."""
         files = [self.file, *merged_files(self.file)]
         return tuple((str(file.resolve()), file.stat().st_mtime_ns) for file in files)
 

@@ -14,7 +14,7 @@ NUMBER = re.compile(r"-?[0-9.]+")
 
 
 def settings_in(users: ServerConfig) -> dict[str, str]:
-    """Without the constraints."""
+    """Returns the profile's settings without their constraints."""
     return {
         element.tag: (element.text or "").strip()
         for root in users.roots

@@ -1,5 +1,5 @@
-"""clickhouse-server where there is none: its arguments and configuration, served by the engine of
-chdb-core."""
+"""A stand-in for clickhouse-server that accepts its arguments and configuration, and runs the
+engine of chdb-core."""
 
 from __future__ import annotations
 

@@ -62,7 +62,7 @@ class ServerConfig:
 
     @property
     def top_level(self) -> set[str]:
-        """The names of all sections and values that stand in no other one."""
+        """Returns the names of all top-level sections and values."""
         return {element.tag for root in self.roots for element in root}
 
     def _value(self, element: ElementTree.Element) -> str:
@@ -119,8 +119,8 @@ def write_copy(
     without: Sequence[str],
     values: Mapping[str, str | Sequence[str]],
 ) -> Path:
-    """Write `name` and `<stem>.d/` into the folder: the files less the elements `without`, then
-    `values` by their paths, which win."""
+    """Writes `name` and `<stem>.d/` into the folder. Elements in `without` are dropped, and
+    `values` override the files by path."""
     merged = folder / f"{Path(name).stem}.d"
     shutil.rmtree(merged, ignore_errors=True)
     merged.mkdir(parents=True)
@@ -143,8 +143,8 @@ def xml_without(file: Path, without: Sequence[str]) -> str:
 
 
 def overlay(values: Mapping[str, str | Sequence[str]]) -> str:
-    """One element for each path: the engine merges only the first of two of a name. A list makes
-    a repeated element, which nothing else may define."""
+    """Builds one element per path, because the engine merges only the first of two with the same
+    name. A list becomes a repeated element, which nothing else may define."""
     root = ElementTree.Element("clickhouse")
     for path, value in values.items():
         *parents, name = path.split(".")

@@ -1,5 +1,5 @@
-"""A server's life as the statements of the engine's own session: it opens the listeners, then
-stands still between two statements until the process is told to stop."""
+"""Runs a server's lifecycle as statements of the engine's own session. It opens the listeners, then
+blocks between two statements until the process is told to stop."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ THREAD_STACK_BYTES = 64 << 20
 
 
 def block_signals() -> None:
-    """Before the first thread: they are waited for, not handled."""
+    """Call this before starting any thread: the signals are waited for, not handled."""
     signal.pthread_sigmask(signal.SIG_BLOCK, STOP_SIGNALS | {ENGINE_ENDED_SIGNAL})
 
 
@@ -47,7 +47,7 @@ class Step:
     statement: str
     before: Callable[[], None] | None = None
     code: int = 0
-    """With which the process ends if this fails: the engine prints why, and does not return it."""
+    """The exit code if this step fails. The engine prints the reason but does not return it."""
 
 
 @dataclass(kw_only=True)
@@ -111,7 +111,7 @@ class Server:
         self.workloads.load(objects.config)
 
     def when_listening(self) -> None:
-        """Stands still until the process is told to stop."""
+        """Blocks until the process is told to stop."""
         if self.objects and self.config.has("distributed_ddl") and self.config.has("zookeeper"):
             distributed_ddl.start(self.library, self.config, self.objects.config)
         if self.tls:
@@ -164,7 +164,7 @@ def early_exit_message(begun: Step | None) -> str:
 
 
 def exit_code(problem: str) -> int:
-    """The server's: the number of the error, as far as it fits."""
+    """Returns the server's exit code: the error number, truncated to one byte."""
     if not problem:
         return 0
     say(problem)

@@ -38,10 +38,10 @@ def use_folders(library: Library, config: ServerConfig, data: Path) -> None:
 
 
 def enter(library: Library) -> None:
-    """To be called once the tables are loaded, before any client or replicated DDL arrives."""
+    """Call this once the tables are loaded, before any client or replicated DDL arrives."""
     ctypes.memmove(shared_context(library) + APPLICATION_TYPE_FIELD, SERVER, 1)
 
 
 def mark_as_started(library: Library) -> None:
-    """Until then, a server's queue tables feed no views."""
+    """Until this is called, a server's queue tables feed no views."""
     ctypes.c_bool.from_address(shared_context(library) + STARTED_FIELD).value = True

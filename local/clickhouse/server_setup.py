@@ -59,7 +59,7 @@ def advertise(library: Library, interserver: Interserver) -> None:
 
 
 def return_copy(library: Library, content: bytes) -> bytes:
-    """Code of a function that gives its caller these bytes; strings in them must be short."""
+    """Builds the code of a function that returns these bytes; strings in them must be short."""
     source = ctypes.addressof(library.keep(ctypes.create_string_buffer(content, len(content))))
     load = b"\x48\xb8" + struct.pack("<Q", source)
     moves = b"".join(
@@ -70,7 +70,7 @@ def return_copy(library: Library, content: bytes) -> bytes:
 
 
 def set_credentials(library: Library, interserver: Interserver) -> None:
-    """One object of user, password and the list of accepted pairs, owned by nobody."""
+    """Builds one unowned object with the user, the password and the list of accepted pairs."""
     user = string_object(library, interserver.user)
     password = string_object(library, interserver.password)
     pairs = library.keep(ctypes.create_string_buffer(user + password, 48))
@@ -82,7 +82,7 @@ def set_credentials(library: Library, interserver: Interserver) -> None:
 
 
 def set_server_uuid(library: Library, server_uuid: uuid.UUID) -> None:
-    """Replicas know each other's Keeper sessions by it."""
+    """Replicas recognize each other's Keeper sessions by this UUID."""
     library.expect(0x12ED3800, "554156534883ec60488b05")
     value = server_uuid.int
     halves = struct.pack("<QQ", value >> 64, value & (1 << 64) - 1)
@@ -120,8 +120,8 @@ def allow_user_management(library: Library) -> None:
 
 
 def declare_users_replicated(library: Library) -> None:
-    """Only for a storage of this type does the engine ignore ON CLUSTER when a setting says so.
-    Otherwise each replica would create a user of its own under the same name."""
+    """The engine honours the setting that ignores ON CLUSTER only for a storage of this type.
+    Otherwise each replica would create its own user under the same name."""
     library.expect(REPLICATED_TYPE, b"replicated\0".hex())
     code = b"\x48\xb8" + struct.pack("<Q", library.base + REPLICATED_TYPE) + b"\xc3"
     library.set_slot(USERS_TABLE + 8 * USERS_TYPE_SLOT, USERS_TYPE, library.add_code(code))
@@ -133,13 +133,13 @@ def on_each_statement(library: Library, callback: int) -> None:
 
 
 def allow_replicated_ddl(library: Library) -> None:
-    """To be called once everything is loaded: the databases' DDL queues start to be worked off."""
+    """Call this once everything is loaded: it starts processing the databases' DDL queues."""
     library.expect(0x14861040, "0fb68710090000c3")
     ctypes.memmove(library.call(CATALOG) + 0x910, b"\x01", 1)
 
 
 def global_context(library: Library) -> tuple[int, int]:
-    """The engine's context and what counts its owners, both held weakly by the catalog."""
+    """Returns the engine's context and its reference counter; the catalog holds both weakly."""
     context, owner = struct.unpack("<QQ", ctypes.string_at(library.call(CATALOG), 16))
     return context, owner
 
@@ -156,7 +156,7 @@ def set_shutdown_wait(library: Library, seconds: int) -> None:
 
 
 def set_default_database(library: Library, name: str) -> None:
-    """Where sessions begin that name no database; it must exist."""
+    """Sets the database for sessions that name none. It must exist."""
     library.expect(0x147114C0, "41574156534989f64989ffe870fd1200")
     context, _ = global_context(library)
     library.call(0x147114C0, context, text(library, name))

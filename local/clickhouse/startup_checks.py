@@ -1,5 +1,5 @@
 """What the server program checks when it starts. The engine has the same checks, but runs them at
-other moments, and its build has defaults that pass all of them."""
+other times, and its build has defaults that pass all of them."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ EXCLUSIVE = (("interserver_http_port", "interserver_https_port"), ("zookeeper", 
 
 
 def merge_tree_defaults(config: ServerConfig) -> dict[str, str]:
-    """The server's defaults for what the configuration leaves open, by their paths."""
+    """Returns the server's defaults, by path, for the settings that the configuration omits."""
     paths = {f"merge_tree.{name}": str(value) for name, value in MERGE_TREE_DEFAULTS.items()}
     return {path: value for path, value in paths.items() if not config.has(path)}
 
@@ -40,8 +40,7 @@ def check_exclusive(config: ServerConfig) -> None:
 
 
 def statements(config: ServerConfig) -> Mapping[str, int]:
-    """Each fails where the genuine server refuses to start, and goes with the code that it ends
-    with."""
+    """Maps statements to exit codes. Each fails where the real server would refuse to start."""
     checks = dict.fromkeys(MERGE_TREE_CHECK, BAD_ARGUMENTS)
     if not config.flag("skip_check_for_incorrect_settings", default=False):
         checks[user_settings_check(config.top_level)] = UNKNOWN_ELEMENT

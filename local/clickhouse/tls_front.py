@@ -20,7 +20,7 @@ OPEN_TIMEOUT_S = 10.0
 
 
 def context_of(config: ServerConfig) -> ssl.SSLContext | None:
-    """None where the configuration has no TLS port."""
+    """Returns None if the configuration has no TLS port."""
     if not any(config.number(port, 0) for port in PORTS):
         return None
     certificate, key = config.text(CERTIFICATE), config.text(KEY)
@@ -60,7 +60,7 @@ async def open_ports(host: str, ports: Mapping[int, int], context: ssl.SSLContex
 
 
 async def copy(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
-    """Until the reader ends; then the other side is closed, too."""
+    """Copies until EOF, then closes the writer."""
     with contextlib.suppress(OSError):
         while chunk := await reader.read(CHUNK_BYTES):
             writer.write(chunk)

@@ -26,6 +26,6 @@ class Workloads:
         self.storage = storage
 
     def load(self, engine_config: int) -> None:
-        """To be called after FIND_STORAGE. Does nothing unless they are kept in Keeper."""
+        """Call this after FIND_STORAGE. It does nothing unless workloads are stored in Keeper."""
         if self.storage:
             self.library.call(LOAD, self.storage, engine_config)

@@ -158,7 +158,7 @@ def properties(
 
 
 def server_line(member: Member, client_port: int) -> str:
-    """It takes clients at its own address alone: others may have the same port beside it."""
+    """A member accepts clients only at its own address, because others may use the same port."""
     quorum_port, election_port = member.quorum_port, member.quorum_port + 1
     ports = f"{quorum_port}:{election_port}:participant;{member.host}:{client_port}"
     return f"server.{member.number}={member.host}:{ports}"

@@ -29,7 +29,7 @@ class Session:
         self.request(AUTH_XID, AUTH, packet)
 
     def reconfigure(self, servers: list[str]) -> None:
-        """The ensemble as a whole, in the words of its configuration."""
+        """Replaces the whole ensemble. `servers` are lines in the syntax of its configuration."""
         nothing = text(None)
         packet = nothing + nothing + text(",".join(servers)) + struct.pack(">q", ANY_VERSION)
         self.request(1, RECONFIG, packet)

@@ -1,4 +1,4 @@
-"""The HTTP server around the local Google Cloud: one call after the other."""
+"""The HTTP server around the local Google Cloud, which handles one call at a time."""
 
 from __future__ import annotations
 
@@ -97,7 +97,7 @@ def answer_of(cloud: Cloud, request: Request) -> Answer:
 
 
 def service_path(host: str, path: str) -> str:
-    """Under Google's host names, the service that the host says comes first."""
+    """Prefixes the path with the service's name if the host is one of Google's."""
     path = path.lstrip("/")
     service, dot, rest = host.partition(".")
     if f"{dot}{rest}" == HOSTS and not path.startswith(f"{service}/"):

@@ -1,4 +1,4 @@
-"""One request to an API, understood."""
+"""A parsed request to an API."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, kw_only=True)
 class Request:
-    """As it arrives: `path` without a leading slash, its parts still quoted."""
+    """A request as it arrives: `path` has no leading slash, and its parts are still quoted."""
 
     http: str
     path: str
@@ -27,7 +27,7 @@ class Request:
 
 @dataclass(frozen=True, kw_only=True)
 class Answer:
-    """`again_in_s` asks to wait and to put the same question again."""
+    """`again_in_s` tells the server to wait that long and then repeat the request."""
 
     status: int = 200
     body: Document | bytes | None = None
@@ -70,14 +70,14 @@ class Call:
         return self.store.find(f"{self.service}/{path or self.resource}")
 
     def require_entry(self, message: str = "") -> Entry:
-        """What the URL names; an error of 404 where it does not exist."""
+        """Returns the resource that the URL names, or raises a 404 error."""
         found = self.entry()
         if found is None:
             raise ApiError(404, message or f"The resource '{self.resource}' was not found")
         return found
 
     def done_at(self) -> float:
-        """When an operation that begins now ends."""
+        """Returns the time at which an operation that starts now ends."""
         return self.store.clock() + self.cloud.settings.operations_take.total_seconds()
 
 

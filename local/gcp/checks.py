@@ -27,7 +27,7 @@ NOT_REQUIRED = frozenset(
         *("Expr.expression", "KeyRing.name", "NetworksAddPeeringRequest.name"),
     }
 )
-"""The document says so, and Google accepts requests without them."""
+"""The document marks these as required, but Google accepts requests without them."""
 
 IGNORED_FIELDS = frozenset(
     {
@@ -38,7 +38,7 @@ IGNORED_FIELDS = frozenset(
 """The document lacks them, but the genuine provider or gcloud sends them, and Google takes them."""
 
 IN_PATH = frozenset({"clusterId", "name", "nodePoolId", "projectId", "zone"})
-"""Fields of GKE's requests that today's paths say."""
+"""Fields of GKE's requests that the current API takes from the path."""
 
 
 def check_body(service: Service, method: Method, body: Document) -> Document:

@@ -23,7 +23,7 @@ from clickhouse_byoc.local.gcp.table import HANDLERS
 log = logging.getLogger(__name__)
 
 FORMER_PATHS = {"container": "zones"}
-"""Services whose resources have locations and are also reached as in a zone."""
+"""Services whose resources are also reachable under `zones` instead of `locations`."""
 
 
 class Cloud:

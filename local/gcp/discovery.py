@@ -50,7 +50,7 @@ class Method:
 
 @dataclass(frozen=True, kw_only=True)
 class Match:
-    """`resource` is the path as far as its last name, `path` all of it but a custom verb."""
+    """`resource` is the path up to its last name, and `path` is all of it but a custom verb."""
 
     method: Method
     names: Mapping[str, str]
@@ -60,7 +60,7 @@ class Match:
 
 @dataclass
 class Node:
-    """The methods whose paths begin alike."""
+    """A trie node with the methods whose paths share a prefix."""
 
     literals: dict[str, Node] = field(default_factory=dict)
     any: Node | None = None

@@ -21,8 +21,8 @@ SERVICES = {
 def environment(
     url: str, project: str, region: str, credential: str = "local", storage_url: str = ""
 ) -> dict[str, str]:
-    """For `pulumi up` against the server at `url`. `storage_url` is that of Cloud Storage with its
-    objects, if it is served."""
+    """Returns the variables for `pulumi up` against the server at `url`. `storage_url` is that of
+    Cloud Storage with its objects, if it is served."""
     roots = {"storage": storage_url or url}
     return {
         "GOOGLE_CLOUD_PROJECT": project,

@@ -14,7 +14,7 @@ TOPICS, SUBSCRIPTIONS = "pubsub.projects.topics", "pubsub.projects.subscriptions
 MESSAGES = "pubsub.messages"
 NAME = re.compile(r"(?!goog)[A-Za-z][A-Za-z0-9._~+%-]{2,254}")
 MOST_BYTES, MOST_MESSAGES = 10_000_000, 1000
-"""Of one request. https://cloud.google.com/pubsub/quotas"""
+"""The limits per request: https://cloud.google.com/pubsub/quotas"""
 
 
 def require(call: Call, path: str) -> None:

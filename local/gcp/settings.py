@@ -1,4 +1,4 @@
-"""What the local Google Cloud is told when it starts."""
+"""Startup settings of the local Google Cloud."""
 
 from __future__ import annotations
 

@@ -62,7 +62,7 @@ class Store:
                 yield entry
 
     def new_id(self) -> str:
-        """A number of 19 digits, as Google gives them."""
+        """Returns a 19-digit number, like Google's IDs."""
         self.counter += 1
         return str(1_000_000_000_000_000_000 + int(self.clock() * 1000) * 1000 + self.counter)
 
@@ -82,7 +82,7 @@ def fingerprint(document: Document) -> str:
 
 
 def merge_patch(old: Document, patch: Document) -> Document:
-    """A patch's meaning: objects field by field, null clears, all else replaces."""
+    """Merges objects field by field; null clears a field, and any other value replaces it."""
     new = dict(old)
     for name, value in patch.items():
         before = old.get(name)

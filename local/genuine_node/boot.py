@@ -1,4 +1,4 @@
-"""Process 1 of a node: lays its network and files, starts its programs, and ends with them."""
+"""Process 1 of a node: sets up its network and files, starts its programs, and ends with them."""
 
 from __future__ import annotations
 
@@ -98,7 +98,7 @@ def main() -> None:
 
 
 def connect(plan: NodePlan) -> None:
-    """A cable from this network to the router's."""
+    """Connects this network to the router's with a veth pair."""
     router = ["nsenter", f"--net={plan.network}", "ip"]
     cable = ["type", "veth", "peer", "name", plan.name, "netns", str(plan.network)]
     for argv in (

@@ -13,7 +13,7 @@ MEMORY = Path("/proc/meminfo")
 
 
 def memory_text(real: str, size: Size) -> str:
-    """What the machine has, but with the wanted total."""
+    """Returns the machine's meminfo with MemTotal set to the node's size."""
     return re.sub(r"(?m)^(MemTotal:\s+)\d+", rf"\g<1>{size.memory_gib * KIB_PER_GIB}", real)
 
 

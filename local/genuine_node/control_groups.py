@@ -60,7 +60,7 @@ def remove(groups: Iterable[Path]) -> None:
 
 
 def remove_when_empty(group: Path) -> None:
-    """The kernel takes a moment to forget the last process."""
+    """The kernel takes a short time to forget the last process."""
     deadline_s = time.monotonic() + EMPTY_TIMEOUT_S
     while group.exists():
         try:

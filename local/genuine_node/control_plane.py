@@ -70,7 +70,7 @@ def create_network() -> None:
     for address in (API_SERVER, AWS):
         ip("address", "add", f"{address}/{NODE_PREFIX}", "dev", BRIDGE)
     ip("link", "set", BRIDGE, "up")
-    # Nodes send through the router what they could send directly: it need not tell them so.
+    # Nodes send through the router what they could send directly; it need not send redirects.
     for setting, value in (
         ("ip_forward", "1"),
         ("conf/all/send_redirects", "0"),

@@ -22,7 +22,7 @@ NAME_SERVICE_IMAGE = "byoc.local/coredns:1"
 SYSTEM_LINKS = ("bin", "sbin", "lib", "lib32", "lib64", "libx32")
 SYSTEM_FILES = ("alternatives", "ld.so.cache", "localtime", "mime.types", "protocols", "ssl")
 COMMANDS = "/commands"
-"""Stands first on PATH: programs of the machine under the names that the image gives them."""
+"""This folder is first on PATH, and has the machine's programs under the image's names for them."""
 SEARCH_PATH = f"{COMMANDS}:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 PEOPLE = "root:x:0:0:root:/root:/bin/sh\nnobody:x:65534:65534:nobody:/:/bin/false\n"
 ARCHITECTURES = {"x86_64": "amd64", "aarch64": "arm64"}
@@ -45,8 +45,8 @@ def node_archives(pause: Path, coredns: Path, folder: Path) -> list[Path]:
 def emulated_image_archive(
     entry: Mapping[str, Any], name: str, env: Mapping[str, str], folder: Path
 ) -> Path:
-    """An image of links into the machine's folders, which every container sees; `entry` is one of
-    the image map."""
+    """Builds an image of links into the machine's folders, which every container sees. `entry`
+    comes from the image map."""
     with tempfile.TemporaryDirectory(dir=folder) as root:
         create_root(Path(root), entry.get("commands") or {}, entry.get("folders") or {})
         return write_archive(
@@ -122,7 +122,7 @@ def write_archive(
     env: Mapping[str, str],
     stop_signal: str = "SIGTERM",
 ) -> Path:
-    """A file that containerd loads; what it holds decides its name."""
+    """Writes an archive that containerd can load, named after a digest of its content."""
     architecture = ARCHITECTURES[platform.machine()]
     with tempfile.TemporaryDirectory(dir=folder) as scratch:
         layout = Layout(Path(scratch)).create()

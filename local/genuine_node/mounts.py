@@ -26,7 +26,7 @@ KERNEL_SETTINGS = {
 
 
 def arrange(plan: NodePlan) -> None:
-    """To be called once, in a mount namespace of the node's own."""
+    """Call this once, in the node's own mount namespace."""
     mount("--make-rshared", "/")
     given = {HOME: plan.folder, HOME / "logs": plan.logs, VOLUMES: plan.volumes}
     opened = {place: os.open(folder, os.O_PATH) for place, folder in given.items()}
@@ -58,7 +58,7 @@ def cover(path: Path) -> None:
 
 
 def mount_control_groups() -> None:
-    """Each hierarchy anew: the root that is seen is then the node's own group."""
+    """Remounts each hierarchy, so that its visible root is the node's own group."""
     mount("-t", "tmpfs", "-o", "mode=755", "tmpfs", str(ROOT))
     for names in hierarchies(OWN.read_text()):
         (ROOT / names).mkdir()

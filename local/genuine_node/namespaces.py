@@ -41,7 +41,8 @@ class Network:
         return self._run_there(lambda: subprocess.Popen(argv))
 
     def _run_there(self, work: Callable[[], T]) -> T:
-        """Only a thread of its own goes there: this process stays findable in its namespace."""
+        """Enters the namespace in a separate thread, so that this process can still be found in its
+        own."""
 
         def visit() -> T:
             call("setns", self.descriptor, NEW_NETWORK)

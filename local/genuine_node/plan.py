@@ -13,10 +13,11 @@ from pydantic import TypeAdapter
 # As on EKS, nodes and pods have addresses of the VPC, and Services do not.
 VPC_CIDR = "10.0.0.0/16"
 API_SERVER = "10.0.0.1"
-"""Also the router between the nodes."""
+"""This is also the router between the nodes."""
 AWS = "10.0.0.2"
 HTTPS_PORT = 443
-"""Of both: network policies let pods reach no other port outside the cluster."""
+"""The API server and AWS both use this port: network policies let pods reach no other outside the
+cluster."""
 NODE_PREFIX = 24
 POD_CIDR = "10.0.64.0/18"
 KUBERNETES_SERVICE = "172.20.0.1"
@@ -26,9 +27,9 @@ HEALTH_PORT = 10248
 FIRST_NODE = 11
 
 HOME = Path("/run/node")
-"""Where a node sees its own folder, wherever the checkout lies."""
+"""The path at which a node sees its own folder, wherever the checkout is."""
 VOLUMES = Path("/run/volumes")
-"""Where every node sees the folders that are persistent volumes."""
+"""The path at which every node sees the folders of persistent volumes."""
 CONTAINERD_SOCKET = "/run/containerd/containerd.sock"
 
 

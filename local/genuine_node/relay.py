@@ -21,7 +21,7 @@ class End:
 
 @dataclass(frozen=True, kw_only=True)
 class Relay:
-    """Whoever connects to `at` speaks with `to`."""
+    """Forwards connections from `at` to `to`."""
 
     at: End
     to: End
@@ -47,7 +47,7 @@ class Relay:
 
 
 async def copy(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
-    """Until one side has said all; the other may still answer."""
+    """Copies until EOF, then half-closes, so that the other side can still reply."""
     with contextlib.suppress(ConnectionError):
         while chunk := await reader.read(CHUNK_BYTES):
             writer.write(chunk)

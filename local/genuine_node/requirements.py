@@ -18,7 +18,7 @@ COMMANDS = {
     "setpriv": "util-linux",
     "unshare": "util-linux",
 }
-"""By Debian's package."""
+"""Maps each command to its Debian package."""
 CAPABILITIES = {12: "CAP_NET_ADMIN", 21: "CAP_SYS_ADMIN"}
 QUEUE = Path("/proc/net/netfilter/nfnetlink_queue")
 FILESYSTEMS = Path("/proc/filesystems")

@@ -37,7 +37,7 @@ SIZE = Size(cpus=32, memory_gib=128)
 
 @dataclass(frozen=True, kw_only=True)
 class Node:
-    """One node of every such cloud."""
+    """A node that every local cloud with genuine nodes has."""
 
     name: str
     number: int
@@ -51,7 +51,7 @@ class Node:
             health_url=lambda instance: f"http://{health_address(instance, self)}/healthz",
             address=lambda instance: (node_host(instance, self), HEALTH_PORT),
             ready_within_s=90,
-            stops_within_s=0,  # it has no orderly end: its state goes with it
+            stops_within_s=0,  # it has no orderly shutdown: its state is discarded
             relayed=True,
         )
 
@@ -76,11 +76,11 @@ def control_plane_argv(instance: Instance) -> list[str]:
         *("--images", str(instance.images_file)),
         *(f"--inwards={words}" for words in (api, *health)),
         f"--within={api}",  # for the other parts of the control plane
-        # At the first address the API server asks it about tokens, at the second pods use it.
+        # The API server verifies tokens at the first address; pods use the second.
         *(f"--outwards={at}={aws}" for at in (aws, f"{AWS}:{HTTPS_PORT}")),
         "--",
         *kubernetes_argv(instance),
-        # Given again: the last one counts.
+        # These flags are repeated; the last occurrence wins.
         *(f"--bind-address={API_SERVER}", f"--secure-port={HTTPS_PORT}", "--genuine-nodes"),
     ]
 
@@ -109,7 +109,7 @@ def prepare_files(instance: Instance) -> None:
 
 
 def write_plans(instance: Instance, programs: NodePrograms, key: Mapping[str, str] | None) -> None:
-    """To be called when the control plane runs: the nodes join its network."""
+    """Call this once the control plane runs: the nodes join its network."""
     running = process.find(CONTROL_PLANE.name, instance.state_dir / "run")
     if running is None:
         raise LocalError("The control plane has ended.", "See `byoc local logs kubernetes`.")
@@ -138,8 +138,8 @@ def write_plans(instance: Instance, programs: NodePrograms, key: Mapping[str, st
 def emulated_images(
     instance: Instance, entries: Mapping[str, Mapping[str, object]], key: Mapping[str, str] | None
 ) -> list[Path]:
-    """Pods reach the emulated AWS with the engineer's key, for want of an agent that gives them
-    their own role's."""
+    """Pods reach the emulated AWS with the engineer's key, because no agent gives them credentials
+    of their own role."""
     folder = instance.state_dir / "node-images"
     folder.mkdir(exist_ok=True)
     env = {
@@ -157,7 +157,7 @@ def emulated_images(
 
 
 def remove_groups(instance: Instance) -> None:
-    """Once the nodes have ended."""
+    """Call this once the nodes have stopped."""
     own = control_groups.OWN.read_text()
     for node in NODES:
         control_groups.remove(control_groups.node_groups(group(instance, node), own))

@@ -52,7 +52,8 @@ state = "/run/containerd"
 
 
 def container_spec(default: str, folders: Sequence[Path]) -> str:
-    """Where every container starts from: the runtime's own default, and folders of the machine."""
+    """Returns the base spec of every container: the runtime's default plus folders of the
+    machine."""
     spec = json.loads(default)
     for folder in folders:
         spec["mounts"].append(

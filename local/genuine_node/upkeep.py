@@ -51,7 +51,7 @@ def pull(change: Change, images: ImageMap) -> None:
 
 
 class LocalVolumes(Client):
-    """Makes a node's own kind of volume of each that is meant for the EBS driver."""
+    """Turns each volume that is meant for the EBS driver into a node-local volume."""
 
     async def create(self, path: str, body: Json) -> Json:
         if body.get("kind") == "PersistentVolume":
@@ -69,7 +69,8 @@ def local_volume(volume: Json) -> Json:
 
 
 async def apply(client: Client, document: Document) -> None:
-    """Until it is accepted: the API server makes its own namespaces and classes while it starts."""
+    """Retries until accepted: the API server creates its own namespaces and classes as it
+    starts."""
     while True:
         try:
             await client.patch(f"{path_of(document)}?fieldManager=byoc-local", document, APPLY)

@@ -14,7 +14,7 @@ HOST = "acme.test"
 PORT, MANAGEMENT_PORT, NAME_SERVER_PORT = 14000, 15000, 10053
 DIRECTORY = f"https://{HOST}:{PORT}/dir"
 ENVIRONMENT = {"PEBBLE_VA_NOSLEEP": "1", "PEBBLE_AUTHZREUSE": "100", "PEBBLE_WFE_NONCEREJECT": "0"}
-"""Without the delays and refusals that Pebble adds at random."""
+"""Disables the delays and rejections that Pebble adds at random."""
 ADDRESS_VARIABLE = "BYOC_LOCAL_ACME_ADDRESS"
 """Tells the local Kubernetes plugin where the authority and its name server listen."""
 CERT_MANAGER_IMAGE = "quay.io/jetstack/cert-manager-controller"

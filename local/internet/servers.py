@@ -89,7 +89,7 @@ INTERNET_SERVERS = (
 
 
 def internet_servers(instance: Instance) -> list[InternetServer]:
-    """Pods on genuine nodes cannot reach any."""
+    """Pods on genuine nodes cannot reach these servers."""
     return [] if instance.nodes is Nodes.GENUINE else list(INTERNET_SERVERS)
 
 

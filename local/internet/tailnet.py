@@ -13,7 +13,8 @@ from clickhouse_byoc.local.instance import KUBERNETES_PORT, Instance, write_atom
 PORT = 8443
 PUBLIC_ADDRESS = "192.0.2.1"
 SERVICES = ipaddress.ip_network("172.20.0.0/16")
-"""Where nodes see the coordination server and the cluster's Services, as in Pulumi.local.yaml."""
+"""The range in which nodes see the coordination server and the cluster's Services, as in
+Pulumi.local.yaml."""
 SERVICE_PORTS = (443, HTTP_PORT, TCP_PORT, *MONITORING_PORTS.values())
 ROUTER, ENGINEER = "tag:clickhouse-byoc", "tag:engineer"
 KEY_FILES = {ROUTER: "tailscale-auth-key", ENGINEER: "tailscale-engineer-key"}

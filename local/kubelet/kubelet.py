@@ -188,7 +188,7 @@ class Kubelet:
         )
 
     async def _begin(self, identity: CloudIdentity) -> None:
-        """Pods are taken up once everything that they refer to is known."""
+        """Starts handling pods once everything that they refer to has been synchronized."""
         for reflector in (
             self._pods,
             self._directory.services,
@@ -244,7 +244,7 @@ class Kubelet:
         task.add_done_callback(self._note_end)
 
     def _note_end(self, task: asyncio.Task[None]) -> None:
-        """A part that fails takes the kubelet down, to be seen and started again."""
+        """A failed part stops the kubelet, so that the failure is noticed and it is restarted."""
         self._tasks.discard(task)
         if not task.cancelled() and (error := task.exception()):
             log.error("a part of the kubelet has failed", exc_info=error)

@@ -1,4 +1,4 @@
-"""What the kubelet is told on its command line."""
+"""The kubelet's command-line settings."""
 
 from __future__ import annotations
 
@@ -52,7 +52,7 @@ class GoogleSettings:
     endpoint: str
     project: str
     storage: str
-    """Where objects are."""
+    """The URL of Cloud Storage."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -60,7 +60,7 @@ class AzureSettings:
     """The emulated Azure, as variables."""
 
     owner: Mapping[str, str] = field(repr=False)
-    """With which the subscription's owner reaches it."""
+    """The variables with which the subscription's owner reaches it."""
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -58,8 +58,8 @@ class Interpreter:
         return self._output("-c", "import platform; print(platform.python_version())").strip()
 
     def distributions(self, *, transitive: bool) -> Iterator[tuple[str, str]]:
-        """Name and version of what is installed; without transitive ones, of what nothing else
-        needs."""
+        """Yields the name and version of installed packages. Without `transitive`, it skips those
+        that another package requires."""
         found = json.loads(self._output("-c", LIST_DISTRIBUTIONS))
         needed = {normal_name(need) for item in found for need in item["requires"]}
         for item in sorted(found, key=lambda item: str(item["name"]).lower()):

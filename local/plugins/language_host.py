@@ -49,8 +49,8 @@ class LanguageHost(language_pb2_grpc.LanguageRuntimeServicer):
         return language_pb2.GetRequiredPluginsResponse()
 
     def GetRequiredPackages(self, request: Any, context: Any) -> Any:
-        """None ahead of time: each resource says which plugin it wants when it is registered.
-        The official host lists the packages with pip here, and fails without it."""
+        """Requires no packages in advance: each resource says which plugin it needs when it is
+        registered. The official host lists the packages with pip here, and fails without it."""
         folder = interpreter_of(request.info).environment
         if folder and any(not (each / "pip").is_dir() for each in folder.glob(SITE_PACKAGES)):
             raise RuntimeError(f"calling `{folder}/bin/python -m pip list`: pip is not installed")
@@ -182,7 +182,7 @@ def _exit_text(code: int) -> str:
 
 
 def _output(child: subprocess.Popen[bytes]) -> Iterator[Any]:
-    """Both streams as they come, until both have ended."""
+    """Yields chunks of stdout and stderr as they arrive, until both have ended."""
     chunks: queue.Queue[Any] = queue.Queue()
     for name, stream in (("stdout", child.stdout), ("stderr", child.stderr)):
         threading.Thread(target=_pump, args=(name, stream, chunks), daemon=True).start()

@@ -9,7 +9,8 @@ from clickhouse_byoc.local.plugins.values import UNKNOWN
 
 
 def with_unknown_fields(schema: Schema, value: Any, old: Any) -> Any:
-    """The fields that the cloud fills in: as they are, or unknown while it has not."""
+    """Adds the fields that the cloud fills in: their current values, or unknown if it has not
+    yet."""
     if isinstance(value, list):
         olds = old if isinstance(old, list) and len(old) == len(value) else [None] * len(value)
         return [with_unknown_fields(schema, *pair) for pair in zip(value, olds, strict=True)]
@@ -27,7 +28,7 @@ def with_unknown_fields(schema: Schema, value: Any, old: Any) -> Any:
 
 
 def without_computed(fields: Schema | None, value: Any) -> Any:
-    """Without the fields that only the cloud sets."""
+    """Removes the fields that only the cloud sets."""
     if fields is None:
         return value
     if isinstance(value, list):

@@ -140,7 +140,7 @@ class Provider:
 
     name: ClassVar[str]
     sdk: ClassVar[str]
-    """The Python distribution whose version this plugin goes by."""
+    """The Python distribution whose version this plugin reports."""
     config: ClassVar[Mapping[str, ConfigKey]] = {}
     resources: Mapping[str, Resource]
 

@@ -52,9 +52,9 @@ class Call:
     name: str
     preview: bool = False
     timeout: timedelta | None = None
-    """From the resource's options; None where they do not say."""
+    """The timeout from the resource's options, or None if they set none."""
     ignore_changes: tuple[str, ...] = ()
-    """Paths of which the program does not want to be the judge; for diff and update."""
+    """The paths whose changes the program ignores in diff and update."""
     seed: bytes = b""
     cancelled: threading.Event = field(default_factory=threading.Event)
     progress: Callable[[str], None] = lambda text: None
@@ -90,16 +90,16 @@ class Resource:
     schema: ClassVar[Schema] = {}
     delete_before_replace: ClassVar[bool] = False
     repeats_inputs: ClassVar[bool] = True
-    """Whether outputs may have an input's text in them at other places than the input's own."""
+    """Whether an input's text may appear in outputs other than its own."""
 
     own_secrets: Collection[str] = ()
-    """Secret outputs whose texts are no secret where they turn up again."""
+    """Secret outputs whose text is not marked as secret where it appears elsewhere."""
 
     copies_of_inputs: ClassVar[Collection[str]] = ()
-    """Outputs that hold all inputs once more, as secret as these."""
+    """Outputs that repeat all inputs, and are secret wherever the inputs are."""
 
     def schema_of(self, type_: str) -> Schema:
-        """For classes that serve several types."""
+        """Classes that serve several types override this."""
         return self.schema
 
     def secret_properties(self, type_: str) -> Collection[str]:
@@ -140,9 +140,9 @@ class Resource:
         raise NotImplementedError
 
     def settle(self, call: Call, state: State) -> Props:
-        """After create and update: wait until it is ready, and return the outputs it then has.
+        """Waits after a create or update until the resource is ready, and returns its outputs.
 
-        Whatever fails here keeps the resource in the state, and the next `up` goes on from there.
+        A failure here keeps the resource in the state, and the next `up` continues from there.
         """
         return state.outputs
 

@@ -64,9 +64,9 @@ class Property:
     """A change needs a new resource."""
     secret: bool = False
     write_only: bool = False
-    """The cloud never tells it: reading keeps what the state holds."""
+    """The cloud never returns it, so a read keeps the value in the state."""
     derived_from: str | None = None
-    """As secret as that other property."""
+    """This property is secret if the named property is."""
     default: Any = None
     auto_name: AutoName | None = None
     same: Callable[[Any, Any], bool] = operator.eq
@@ -221,7 +221,7 @@ def _list_changes(
 
 
 def _field(known: Property, key: str) -> Property:
-    """A field replaces if it says so or if the whole property does."""
+    """A change of a field forces a replacement if the field or the whole property says so."""
     field = (known.fields or {}).get(key)
     if field is None:
         return Property(replaces=known.replaces)

@@ -30,7 +30,7 @@ class SdkProperty:
     is_map: bool
     scalar: str
     values: tuple[str, ...] = ()
-    """Those that the genuine provider accepts, where it lists them."""
+    """The values that the genuine provider accepts, if it lists them."""
     fields: Mapping[str, SdkProperty] | None = None
 
 
@@ -101,7 +101,7 @@ def nested_properties(module: str, class_: str) -> SdkProperties:
 
 
 def getters(text: str, class_: str) -> dict[str, tuple[str, str]]:
-    """Properties of a class, with their types as written and what is said of them."""
+    """Returns the properties of a class, with their type annotations and docstrings."""
     start = classes(text)[class_]
     end = NEXT_CLASS.search(text, start)
     body = text[start : end.start() if end else len(text)]

@@ -319,8 +319,8 @@ def _mark_secrets(
     outputs: Props,
     *sources: tuple[Props, frozenset[PropertyPath]],
 ) -> struct_pb2.Struct:
-    """Outputs with everything marked that is secret: by its type, where it stands in the sources,
-    because it is derived from a secret, or because it has a secret's text in it."""
+    """Marks an output as secret if its type says so, if it is secret in the sources, if it is
+    derived from a secret, or if it contains a secret's text."""
     secret = set(_secret_properties(resource, type_, outputs))
     for props, paths in sources:
         secret |= paths

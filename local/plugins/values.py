@@ -25,7 +25,7 @@ MIN_EMBEDDED_SECRET_LENGTH = 8
 
 @final
 class Unknown:
-    """A value that only an `up` can tell. There is one instance: compare with `is UNKNOWN`."""
+    """A value that only an `up` can determine. There is one instance: compare with `is UNKNOWN`."""
 
     __slots__ = ()
 
@@ -75,7 +75,7 @@ class UnsupportedValueError(ValueError):
 
 
 def decode(struct: struct_pb2.Struct) -> tuple[Props, frozenset[PropertyPath]]:
-    """Plain values, with integral numbers as int, and the paths of what was secret."""
+    """Returns plain values, with integral numbers as int, and the paths of the secret ones."""
     secret_paths: set[PropertyPath] = set()
     props = {
         key: _decode(value, (key,), secret_paths)
@@ -226,7 +226,7 @@ def secret_texts(props: Props, secret_paths: Iterable[PropertyPath]) -> frozense
 
 
 def paths_of_texts(props: Props, texts: frozenset[str]) -> Iterator[PropertyPath]:
-    """The paths of texts that are one of `texts` or have a longer one of them inside."""
+    """Yields the paths of strings that equal one of `texts`, or contain one that is long enough."""
     inside = [text for text in texts if len(text) >= MIN_EMBEDDED_SECRET_LENGTH]
     if not texts:
         return

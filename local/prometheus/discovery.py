@@ -48,7 +48,8 @@ class Api:
 
 
 def api_of_pod(env: Mapping[str, str]) -> Api:
-    """As every pod is told; SERVICE_ACCOUNT_FOLDER where nothing can be mounted at its path."""
+    """Finds the API server as any pod does. SERVICE_ACCOUNT_FOLDER replaces the usual folder where
+    nothing can be mounted at its path."""
     folder = Path(env.get("SERVICE_ACCOUNT_FOLDER", ACCOUNT_FOLDER))
     host, port = env["KUBERNETES_SERVICE_HOST"], env["KUBERNETES_SERVICE_PORT"]
     return Api(

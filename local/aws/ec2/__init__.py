@@ -1,1 +1,1 @@
-"""EC2: what moto lacks of it."""
+"""EC2 features that moto lacks."""

@@ -1,4 +1,4 @@
-"""Where an elastic address comes from: moto does not say."""
+"""Tracks where an elastic IP address comes from, which moto does not report."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Endpoint services: connections that wait to be accepted, and names that have to be proved."""
+"""Endpoint services: connections that await acceptance, and DNS names that need verification."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ class EndpointServices(EC2Response):
         return answer
 
     def regional_services(self) -> Iterator[VPCServiceConfiguration]:
-        """Endpoint services of every account, in this region."""
+        """Yields the endpoint services of every account in this region."""
         for regions in ec2_backends.values():
             if self.region in regions:
                 yield from regions[self.region].configurations.values()
@@ -78,7 +78,7 @@ class EndpointServices(EC2Response):
         return found
 
     def start_vpc_endpoint_service_private_dns_verification(self) -> ActionResult:
-        """Whoever asks has put the record into DNS: there is nobody here to look."""
+        """Always succeeds: the emulator does not look up the DNS record."""
         setattr(self.service(), VERIFIED_ATTRIBUTE, True)
         return ActionResult({"ReturnValue": True})
 
@@ -89,7 +89,7 @@ def not_found(id_: str) -> dict[str, Any]:
 
 
 def private_dns_name_configuration(self: VPCServiceConfiguration) -> dict[str, str]:
-    """The record differs from service to service, and is not believed before it was looked at."""
+    """Each service has its own record, which stays pending until verification is requested."""
     if not self.private_dns_name:
         return {}
     return {

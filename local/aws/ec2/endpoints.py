@@ -35,7 +35,7 @@ class EndpointChanges(EC2Response):
         return answer
 
     def follow_tables(self, endpoint: VPCEndPoint, before: set[str]) -> None:
-        """moto makes and removes these routes with the endpoint only."""
+        """moto only adds and removes these routes when the endpoint is created or deleted."""
         destination = endpoint.destination_prefix_list_id
         if not destination:
             return

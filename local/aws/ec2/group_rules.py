@@ -1,5 +1,5 @@
-"""Security group rules whose source is a group: a description of theirs is not part of what they
-are, and is told."""
+"""Security group rules whose source is a group. Their description is reported, but is not part of
+their identity."""
 
 from __future__ import annotations
 

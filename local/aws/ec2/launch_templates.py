@@ -1,4 +1,4 @@
-"""Launch templates' tags: the template's own are not those of what it launches, and they change."""
+"""Tags of launch templates, which can change and are separate from those of launched resources."""
 
 from __future__ import annotations
 

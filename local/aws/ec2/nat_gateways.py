@@ -1,4 +1,4 @@
-"""A NAT gateway that is deleted lets go of its address and its network interface."""
+"""Releases the address and the network interface of a deleted NAT gateway."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""moto's EC2 with our operations in front of its own."""
+"""Overrides operations of moto's EC2 with ours."""
 
 from __future__ import annotations
 

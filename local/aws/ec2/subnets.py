@@ -1,4 +1,4 @@
-"""Subnets whose zone is given by its id: moto takes the first such for the zone's default one."""
+"""Subnets whose zone is given by ID. moto mistakes the first one for the zone's default subnet."""
 
 from __future__ import annotations
 

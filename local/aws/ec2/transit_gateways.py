@@ -17,7 +17,7 @@ KIND = "transit-gateway-attachment"
 
 
 class AttachmentView:
-    """An attachment with the tags that the asking account gave it: each account has its own."""
+    """An attachment with the calling account's tags; each account has its own."""
 
     def __init__(self, attachment: Any, backend: Any) -> None:
         self._attachment = attachment

@@ -1,4 +1,4 @@
-"""Deleting VPCs, subnets and security groups: refused while something stands on them."""
+"""Refuses to delete VPCs, subnets and security groups that other resources depend on."""
 
 from __future__ import annotations
 

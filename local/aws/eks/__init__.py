@@ -1,1 +1,1 @@
-"""EKS: what moto lacks of it, and the one API server behind every cluster."""
+"""EKS features that moto lacks, and the single API server behind every cluster."""

@@ -25,7 +25,7 @@ from clickhouse_byoc.local.go_tools import (
 from clickhouse_byoc.local.internet import acme
 
 ADDON_IMAGES = {CERT_MANAGER.name: acme.CERT_MANAGER_IMAGE, EXTERNAL_DNS.name: "eks/external-dns"}
-"""With their images."""
+"""Maps each add-on to its image."""
 EXTERNAL_DNS_FLAGS = {
     "domainFilters": "--domain-filter",
     "policy": "--policy",
@@ -33,7 +33,7 @@ EXTERNAL_DNS_FLAGS = {
     "txtOwnerId": "--txt-owner-id",
 }
 EXTERNAL_DNS_DEFAULTS = {"policy": "upsert-only", "sources": ["service", "ingress"]}
-"""Those of its Helm chart."""
+"""The defaults of its Helm chart."""
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -110,7 +110,7 @@ def find_addon(cluster: LocalCluster, name: str) -> Addon:
 
 
 def update_addon(cluster: LocalCluster, request: Document) -> Update:
-    """What a request leaves out stays, except the role: that one is then gone, as on AWS."""
+    """Omitted fields keep their values, except the role, which is removed, as on AWS."""
     old = find_addon(cluster, request["addonName"])
     associations = old.pod_identity_associations
     if "podIdentityAssociations" in request:

@@ -99,7 +99,8 @@ class LocalEksBackend(EKSBackend):
         return str(group.id)
 
     def admit_creator(self, cluster: LocalCluster, creator: Caller) -> None:
-        """As on AWS, whoever makes a cluster is its first administrator, unless told otherwise."""
+        """As on AWS, a cluster's creator is its first administrator, unless the request opts
+        out."""
         access = cluster.access_config
         if access["authenticationMode"] == "CONFIG_MAP":
             return

@@ -1,4 +1,4 @@
-"""A cluster as it was asked for: moto's, with everything kept that it drops."""
+"""Extends moto's cluster with the requested fields that it drops."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ PASSTHROUGH_FIELDS = (
 
 
 class LocalCluster(Cluster):
-    """Attributes are named as the API names its fields, in snake case: so moto serializes them."""
+    """Attributes are the API's fields in snake case, which is how moto serializes them."""
 
     def __init__(
         self,
@@ -125,7 +125,7 @@ def network_config(given: Document | None) -> Document:
 
 
 def logging_config(enabled: set[str], request: Document | None) -> Document:
-    """The types that are on after a request, in the two groups that AWS answers."""
+    """Returns the log types after a request, grouped into enabled and disabled as AWS does."""
     enabled = set(enabled)
     for setup in (request or {}).get("clusterLogging", []):
         types = set(setup.get("types", []))

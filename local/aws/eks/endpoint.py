@@ -37,7 +37,7 @@ def opens_api_port(rule: Any, group_id: str) -> bool:
 
 
 def require_public_networks(cidrs: Iterable[str]) -> None:
-    """The words of EKS, which refuses networks that are kept for documentation as well."""
+    """The message is that of EKS, which also refuses networks reserved for documentation."""
     private = [c for c in cidrs if any(IPv4Network(c).subnet_of(each) for each in PRIVATE)]
     if private:
         raise invalid(

@@ -1,4 +1,4 @@
-"""A managed node group as it was asked for, with the autoscaling group that AWS keeps behind it."""
+"""A managed node group as requested, with the autoscaling group that AWS keeps behind it."""
 
 from __future__ import annotations
 
@@ -90,7 +90,8 @@ class LocalNodegroup(Nodegroup):
 
 
 class NodeAutoScalingGroup(FakeAutoScalingGroup):
-    """Starts no instances, since the process kubelet registers the nodes; as large as the nodes."""
+    """Reports the node group's size but starts no instances: the process kubelet registers
+    nodes."""
 
     def __init__(self, nodes: LocalNodegroup, account_id: str, region: str) -> None:
         self.nodes = nodes

@@ -1,5 +1,5 @@
-"""The API server's webhook for EKS tokens: a token is a presigned GetCallerIdentity, and what its
-signer may do stands in the cluster's access entries."""
+"""The API server's webhook for EKS tokens: a token is a presigned GetCallerIdentity, and the
+cluster's access entries define what its signer may do."""
 
 from __future__ import annotations
 
@@ -86,9 +86,9 @@ def require_identity_request(signed: Presigned) -> None:
 
 
 def signer(signed: Presigned, now: datetime) -> Signer:
-    """The cluster's name is not in the token, but its signature covers it: try those there are.
+    """Tries every cluster, because the token's signature covers a cluster name that it omits.
 
-    Of clusters with the same name, the one that admits the caller counts.
+    Among clusters with the same name, the one that admits the caller wins.
     """
     problem = InvalidSignatureError("there is no cluster")
     found: list[Signer] = []

@@ -1,4 +1,5 @@
-"""Updates of clusters, node groups and add-ons: done at once, and kept for DescribeUpdate."""
+"""Updates of clusters, node groups and add-ons: applied immediately, and kept for
+DescribeUpdate."""
 
 from __future__ import annotations
 
@@ -24,7 +25,7 @@ class Update:
 
 
 def new_update(type_: str, params: Document) -> Update:
-    """`params` are named as in UpdateParamType; structures are told as JSON."""
+    """`params` are named as in UpdateParamType; structures are returned as JSON."""
     return Update(
         id=str(mock_random.uuid4()),
         type=type_,

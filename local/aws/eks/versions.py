@@ -64,7 +64,7 @@ def next_version(running: str, wanted: str) -> str:
 
 
 def cluster_versions(request: Document, day: date | None = None) -> Iterator[Document]:
-    """Newest first. Those that cannot be created any more are answered only when asked for."""
+    """Yields the newest first. Versions that can no longer be created appear only on request."""
     day = day or current_day()
     wanted = request.get("clusterVersions")
     for release in reversed(RELEASES):
@@ -100,7 +100,7 @@ def at_midnight(day: date) -> datetime:
 
 
 def addon_versions(request: Document) -> Iterator[Document]:
-    """AWS has more builds than these; each of these is one of its own."""
+    """Yields a subset of the builds that AWS offers."""
     kubernetes, name = request.get("kubernetesVersion"), request.get("addonName")
     if kubernetes and release_of(kubernetes) is None:
         raise invalid(f"unsupported Kubernetes version {kubernetes}")

@@ -1,1 +1,1 @@
-"""Who calls, and whom a role trusts. The evaluation of all other policies belongs here too."""
+"""Caller identities and role trust. The evaluation of all other policies belongs here too."""

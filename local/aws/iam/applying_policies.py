@@ -1,4 +1,4 @@
-"""The policies that apply to a caller and to what it asks for, out of moto's backends."""
+"""Collects from moto's backends the policies that apply to a caller and its request."""
 
 from __future__ import annotations
 
@@ -57,7 +57,7 @@ def own_policies(holder: Any) -> Mapping[str, str]:
 
 
 def managed_policy(account: str, arn: str) -> Document:
-    """A boundary that does not exist lets nothing through."""
+    """A boundary that does not exist allows nothing."""
     policy = iam_backends[account][PARTITION].managed_policies.get(arn)
     return default_version_document(policy) if policy else {"Statement": []}
 

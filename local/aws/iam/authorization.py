@@ -1,5 +1,4 @@
-"""What AWS lets a policy say about each action: on which types of resources, under which condition
-keys, and which other actions the same caller needs with it."""
+"""The resource types, condition keys and dependent actions of each AWS action."""
 
 from __future__ import annotations
 
@@ -32,12 +31,12 @@ https://docs.aws.amazon.com/eks/latest/userguide/security-iam-id-based-policy-ex
 class ResourceType:
     name: str
     pattern: str
-    """Of its ARNs."""
+    """The pattern of this type's ARNs."""
     keys: frozenset[str]
     required: bool = False
 
     def means(self, resource: str) -> bool:
-        """A bucket's name has no slash; what has one is an object."""
+        """An ARN with a slash names an object, not a bucket."""
         if self.name == "bucket" and "/" in resource:
             return False
         wild = "*" in resource or "?" in resource
@@ -48,13 +47,13 @@ class ResourceType:
 class Action:
     name: str
     types: tuple[ResourceType, ...]
-    """None: a statement has to say *."""
+    """If there are none, a statement must use the resource *."""
     keys: frozenset[str]
     needs: frozenset[str]
-    """Actions that AWS asks of the caller as well, at least for some requests."""
+    """Further actions that AWS requires of the caller, at least for some requests."""
 
     def types_of(self, resource: str) -> tuple[ResourceType, ...]:
-        """The types that an ARN, or a pattern of ARNs, can mean."""
+        """Returns the resource types that an ARN, or a pattern of ARNs, can match."""
         return tuple(kind for kind in self.types if kind.means(resource))
 
     def keys_for(self, resource: str) -> frozenset[str]:
@@ -67,7 +66,7 @@ class Action:
 
 @functools.cache
 def reference() -> Mapping[str, Action]:
-    """Every action by its name in small letters, as policies may write it in any."""
+    """Returns every action by its lower-case name, because policies may use any case."""
     document = json.loads(FILE.read_text())
     sets = [frozenset(keys.split()) for keys in document["keys"]]
     return {
@@ -97,7 +96,7 @@ def actions(service: str, about: Mapping[str, Any], sets: list[frozenset[str]]) 
 def resource_type(
     types: Mapping[str, Any], listed: str, keys: frozenset[str], sets: list[frozenset[str]]
 ) -> ResourceType:
-    """Where the action's row names no keys, those of the type itself hold."""
+    """If the action's row names no condition keys, those of the resource type apply."""
     name = listed.removesuffix("*")
     pattern, own = types[name]
     return ResourceType(
@@ -110,7 +109,7 @@ def action(name: str) -> Action | None:
 
 
 def matching_actions(pattern: str) -> tuple[Action, ...]:
-    """The actions that a policy means by a name, which may have wildcards."""
+    """Returns the actions that match a name, which may have wildcards."""
     return tuple(found for name, found in reference().items() if like(pattern.lower(), name))
 
 

@@ -1,4 +1,4 @@
-"""What a request asks of which service, by the models that the SDKs send it by."""
+"""Parses a request into its service, operation and parameters, using the SDKs' service models."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from werkzeug.exceptions import NotFound
 Params = Mapping[str, Any]
 
 MODELS = {"elasticloadbalancing": "elbv2", "servicequotas": "service-quotas"}
-"""Services that sign by another name than their model has."""
+"""Services whose signing name differs from the name of their model."""
 S3_CONTROL = "/v20180820/"
 """Paths of S3 Control, which signs as S3 and shares its actions."""
 
@@ -27,15 +27,15 @@ S3_CONTROL = "/v20180820/"
 @dataclass(frozen=True, kw_only=True)
 class Call:
     service: str
-    """As actions name it."""
+    """The service prefix, as in action names."""
     operation: str
     account: str
-    """Where the caller is, and so what it asks for unless an ARN says otherwise."""
+    """The caller's account, which is also the target account unless an ARN names another."""
     region: str
     params: Params = field(default_factory=dict)
     source_ip: str = "127.0.0.1"
     transitive_tags: Mapping[str, str] = field(default_factory=dict)
-    """Of the caller's session, which go with every role that it assumes."""
+    """The tags of the caller's session, which pass to every role that it assumes."""
 
 
 class UnreadableCallError(Exception):
@@ -50,7 +50,7 @@ def model(service: str) -> ServiceModel:
 def read_call(
     environ: Mapping[str, Any], body: bytes, service: str, region: str, account: str
 ) -> Call:
-    """The body is read from `body`: what lies in `environ` is left for who answers the call."""
+    """Reads the body from `body`, and leaves the stream in `environ` for the call's handler."""
     request = Request({**environ, "wsgi.input": io.BytesIO(body)})
     of_control = service == "s3" and request.path.startswith(S3_CONTROL)
     name = "s3control" if of_control else MODELS.get(service, service)
@@ -82,5 +82,5 @@ def read_call(
 
 
 def streams(operation: Any) -> bool:
-    """Whether the body is an object's content, of which no permission speaks."""
+    """Whether the body is an object's content, which no permission depends on."""
     return bool(operation.has_streaming_input)

@@ -1,4 +1,4 @@
-"""Who a call is from, as IAM sees it."""
+"""Identifies the caller of a request, as IAM sees it."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ class Caller:
     principal_arn: str
     user_id: str
     exists: bool
-    """False for keys that the local AWS never gave out: they only stand for their account."""
+    """This is false for keys that the local AWS never issued: they only identify an account."""
 
 
 def caller_of(account: str, access_key_id: str) -> Caller:

@@ -20,7 +20,7 @@ class UnsupportedConditionError(Exception):
 
 
 WILDCARDS = {"*": ".*", "?": ".", "[*]": re.escape("*"), "[?]": re.escape("?")}
-"""The last two are how a variable's value brings such a character in."""
+"""The last two entries match a literal * or ? that comes from a variable's value."""
 
 
 @functools.lru_cache(maxsize=4096)
@@ -34,7 +34,7 @@ def like(pattern: str, value: str) -> bool:
 
 
 def arn_like(pattern: str, value: str) -> bool:
-    """Wildcards do not reach over the colons of an ARN."""
+    """Wildcards do not match across the colons of an ARN."""
     wanted, given = pattern.split(":", 5), value.split(":", 5)
     return len(wanted) == len(given) and all(
         like(piece, part) for piece, part in zip(wanted, given, strict=True)
@@ -83,7 +83,7 @@ NEGATED_OPERATORS: dict[str, str] = {
 
 
 def conditions_hold(conditions: Mapping[str, Mapping[str, Any]], context: Context) -> bool:
-    """All operators and all their keys must hold; of a key's values, one."""
+    """All operators and all their keys must hold; one matching value per key is enough."""
     keys = {key.lower(): value for key, value in context.items()}
     return all(
         holds(name, policy_values(wanted, keys), keys.get(key.lower()))

@@ -52,16 +52,16 @@ class TracedCall:
 
 @dataclass(kw_only=True)
 class Enforcement:
-    """Read and written under the application's turn for control calls, and by S3's threads."""
+    """Both control calls, under the application's lock, and S3's threads read and write this."""
 
     principals: tuple[str, ...] = ()
     refuse: bool = True
-    """Else calls are written down with their verdict, and go on."""
+    """If false, calls are recorded with their verdict and then proceed."""
     trace: list[TracedCall] = field(default_factory=list)
     lock: threading.Lock = field(default_factory=threading.Lock)
 
     def refusal(self, environ: Mapping[str, Any], body: bytes, service: str) -> str | None:
-        """Why the call is not let through, as AWS words it; None where it may go on."""
+        """Returns the reason for refusing the call, in AWS's wording, or None if it may proceed."""
         if not self.principals:
             return None
         found = CREDENTIAL.search(environ.get("HTTP_AUTHORIZATION", ""))

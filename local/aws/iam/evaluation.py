@@ -1,4 +1,4 @@
-"""IAM's decision over one request: pure, from the documents that apply to it."""
+"""Evaluates one request against the IAM policies that apply to it, without side effects."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ Statement = Mapping[str, Any]
 
 @dataclass(frozen=True, kw_only=True)
 class Ask:
-    """One action on one resource: what a call needs, possibly beside others."""
+    """One action on one resource. A call may need several."""
 
     action: str
     resource: str
@@ -25,7 +25,7 @@ class Ask:
 
 @dataclass(frozen=True, kw_only=True)
 class Principal:
-    """Who asks: `names` are all the ways in which a policy may name it, under one `kind`."""
+    """The caller. `names` are all the ways in which a policy may name it, under one `kind`."""
 
     kind: str
     names: frozenset[str]
@@ -33,17 +33,18 @@ class Principal:
 
     @property
     def root(self) -> frozenset[str]:
-        """How a policy leaves the decision to the principal's own account."""
+        """Returns the names with which a policy delegates the decision to the principal's
+        account."""
         return frozenset({f"arn:aws:iam::{self.account}:root", self.account})
 
 
 class Delegation(StrEnum):
-    """What a resource's policy has to do with the rights that its account gives."""
+    """How a resource's policy combines with the permissions that its account grants."""
 
     ADDS = "adds"
-    """An allow of either is enough: S3."""
+    """An Allow in either policy is enough, as in S3."""
     GOVERNS = "governs"
-    """The account's policies count only where this one says so: KMS, role trust."""
+    """The account's policies count only if this one delegates to them, as in KMS and role trust."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -97,7 +98,7 @@ def decide(ask: Ask, policies: Policies, principal: Principal) -> Verdict:
 def grant_verdict(
     ask: Ask, policies: Policies, principal: Principal, direct: int | None, shared: int | None
 ) -> Verdict:
-    """Nothing denies it and no limit is in the way: does somebody allow it?"""
+    """Checks for an Allow, once explicit denials and boundaries have been ruled out."""
     own = next(
         (
             f"{name} #{number}"
@@ -135,7 +136,7 @@ def denial(reason: str, name: str, number: int) -> Verdict:
 def first_matching_statement(
     document: Document, effect: str, ask: Ask, principal: Principal | None = None
 ) -> int | None:
-    """Number of the first statement that applies, naming the principal if it is to name one."""
+    """Returns the number of the first statement that applies and admits `principal`, if given."""
     for number, statement in enumerate(statements(document), 1):
         named = principal is None or admits(statement, principal)
         if named and statement["Effect"] == effect and covers(statement, ask):
@@ -165,7 +166,8 @@ def covers(statement: Statement, ask: Ask) -> bool:
 
 
 def element_matches(statement: Statement, element: str, matches: Any) -> bool:
-    """`Action` or `NotAction`; a trust policy has no resource, being the role's own."""
+    """Matches an element or its negation, such as `Action` or `NotAction`. A missing element
+    matches everything, because a trust policy names no resource."""
     if f"Not{element}" in statement:
         return not any(matches(pattern) for pattern in as_list(statement[f"Not{element}"]))
     return any(matches(pattern) for pattern in as_list(statement.get(element, "*")))

@@ -1,4 +1,4 @@
-"""Facts about what exists, out of moto's backends."""
+"""Reads facts about existing resources from moto's backends."""
 
 from __future__ import annotations
 
@@ -74,7 +74,7 @@ class MotoFacts:
         return ()
 
     def _associated_address(self, association: str) -> tuple[str, ...]:
-        """The address and the interface; also those of a NAT gateway that is deleted already, which
+        """Returns the IDs of the address and the interface, even for a deleted NAT gateway, which
         EC2 lists for another hour."""
         held = [
             (address.allocation_id, address.network_interface_id)

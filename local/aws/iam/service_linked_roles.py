@@ -1,4 +1,4 @@
-"""The role that a service has once in an account: made by the first call that needs it."""
+"""Creates a service-linked role on the first call in an account that needs it."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ MAKE = "iam:CreateServiceLinkedRole"
 
 
 def make_service_linked_roles(call: Call, asks: Iterable[Ask]) -> None:
-    """Those that the call needs besides; who asks for one by name gets it from moto."""
+    """Creates the roles that a call needs implicitly; moto handles explicit requests for one."""
     if call.operation == MAKE.partition(":")[2]:
         return
     for ask in asks:

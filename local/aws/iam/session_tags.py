@@ -1,5 +1,5 @@
-"""Session tags that go with every further role which a session assumes: whoever has them needs
-sts:TagSession beside sts:AssumeRole, though it passes none itself."""
+"""Transitive session tags, which pass to every role that a session assumes. Such a session needs
+sts:TagSession besides sts:AssumeRole, even if it passes no tags itself."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ def transitive_tags(session: Any | None) -> dict[str, str]:
 
 
 def keep(session: Any, tags: Mapping[str, str], keys: Iterable[str], former: Any | None) -> None:
-    """Of the tags that were passed, those named as transitive; and those of the session before."""
+    """Stores the passed tags that are named as transitive, and those of the previous session."""
     own = {key: value for key, value in tags.items() if key in set(keys)}
     setattr(session, TAGS_ATTRIBUTE, transitive_tags(former) | own)
 

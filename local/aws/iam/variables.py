@@ -10,9 +10,9 @@ LITERALS = {"*": "[*]", "?": "[?]", "$": "$"}
 
 
 def substitute_variables(text: str, keys: Mapping[str, str | list[str]]) -> str | None:
-    """`text` with its variables' values, by lower-case key; None where one has no value.
+    """Substitutes variables by lower-case key, or returns None if one has no value.
 
-    What stood for a wildcard's own character, or came in by a value, is no wildcard.
+    An escaped wildcard character, or one that comes from a value, is matched literally.
     """
     missing = False
 

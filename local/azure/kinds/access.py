@@ -35,7 +35,7 @@ def complete_identity(change: Change) -> None:
 
 
 def principal_of(entry: Entry) -> str:
-    """Of the identity as which a resource acts; empty if it has none."""
+    """Returns the principal ID of the resource's managed identity, or an empty string."""
     assigned = at(entry.body, "identity.userAssignedIdentities", {}).values()
     own = at(entry.body, "identity.principalId", "")
     return str(own or next((each["principalId"] for each in assigned), ""))

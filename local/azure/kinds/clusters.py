@@ -185,7 +185,7 @@ def check_ranges(change: Change) -> None:
 
 
 def require_right(change: Change, cluster: Entry, action: str, scope: str, code: str) -> None:
-    """Of the cluster's identity. One that AKS creates can only get its roles afterwards."""
+    """Checks a right of the cluster's identity, unless AKS creates it: that gets roles later."""
     if not at(cluster.body, "identity.principalId"):
         authorize(change.store, principal_of(cluster), Right(action=action, scope=scope), code, 400)
 

@@ -47,19 +47,20 @@ class Kind:
     has_location: bool = False
     is_async: bool = False
     statuses: tuple[int, int, int] = (201, 200, 200)
-    """Of a creation, an update and a deletion. The provider accepts no others."""
+    """The HTTP statuses of a creation, an update and a deletion. The provider accepts no others."""
     name_taken: str = ""
     """The error code, if names are unique in all of Azure."""
     in_use: str = ""
-    """The error code, if a reference to it prevents its deletion."""
+    """The error code if a reference to the resource prevents its deletion."""
     holds_references: bool = True
     """Whether its own references prevent deletions."""
     linked_action: str = ""
-    """What the author of a reference to it needs, below its type."""
+    """The action, below this type, that a caller needs to refer to such a resource."""
     links: Mapping[str, str] | None = field(default_factory=dict)
-    """Other linked actions for its own references, by their type. None: it has no references."""
+    """Overrides the linked action by the referenced type. None means that there are no
+    references."""
     linked_rights: Callable[[Document], Iterable[Right]] = lambda body: ()
-    """What the author needs for references whose actions depend on their place in the body."""
+    """Returns the rights needed for references whose actions depend on their place in the body."""
     defaults: Document = field(default_factory=dict)
     fixed: tuple[str, ...] = ()
     """Paths in the body that cannot change."""
@@ -68,7 +69,7 @@ class Kind:
     back_references: Mapping[str, str] = field(default_factory=dict)
     """Properties that list the resources that refer to it, and their type."""
     children: tuple[str, ...] = ()
-    """Those that exist from the start."""
+    """The child resources that exist from the start."""
     write: Callable[[Change], None] = lambda change: None
     delete: Callable[[Store, Entry], None] = lambda store, entry: None
     view: Callable[[Store, Entry], Document] = lambda store, entry: {}
@@ -76,4 +77,4 @@ class Kind:
     actions: Mapping[str, Callable[[Store, Entry, Document], Document]] = field(
         default_factory=dict
     )
-    """By the last part of the path, in lower case."""
+    """The key is the last part of the path, in lower case."""

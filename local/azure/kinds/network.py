@@ -33,7 +33,7 @@ def parse_range(text: str) -> Range:
 
 
 def ranges_of(entry: Entry) -> list[Range]:
-    """Of a network or a subnet."""
+    """Returns the address ranges of a network or a subnet."""
     own = entry.properties.get("addressSpace", entry.properties)
     return [parse_range(each) for each in own.get("addressPrefixes") or [own.get("addressPrefix")]]
 
@@ -89,7 +89,7 @@ def delegations_of(subnet: Entry) -> list[str]:
 
 
 def check_network_rules(change: Change, service: str) -> None:
-    """Of a storage account or a vault."""
+    """Checks the network rules of a storage account or a vault."""
     for rule in at(change.properties, "networkAcls.virtualNetworkRules", ()):
         endpoints = at(change.store.get(rule["id"]).properties, "serviceEndpoints", ())
         require(
@@ -183,7 +183,7 @@ def write_record_set(change: Change) -> None:
         types = {each.path.type.rpartition("/")[2].upper() for each in (other, change.new)}
         is_apart = not same(other.path.name, name) or len(types) == 1 or "CNAME" not in types
         require(is_apart, "Conflict", f"A CNAME cannot share the name '{name}'.", 409)
-    if tags := change.properties.get("metadata"):  # Azure drops the others without an error
+    if tags := change.properties.get("metadata"):  # Azure silently drops keys with " " or ":"
         change.properties["metadata"] = {k: v for k, v in tags.items() if not {" ", ":"} & set(k)}
     change.properties["fqdn"] = f"{name}.{change.parent.path.name}.".removeprefix("@.")
 

@@ -41,7 +41,7 @@ def write_vault(change: Change) -> None:
 
 
 def delete_vault(store: Store, entry: Entry) -> None:
-    """Its role assignments are lost."""
+    """The vault's role assignments are lost."""
     entry.hidden["deletionDate"] = timestamp()
     store.deleted_vaults[entry.path.name.lower()] = [entry, *store.of_type(KEYS, entry.id)]
 
@@ -68,7 +68,7 @@ def deleted_vaults(store: Store, subscription: str) -> list[Document]:
 
 
 def check_key_access(store: Store, url: str, principal: str, code: str) -> Entry:
-    """For a service of Azure that encrypts with a key. Returns the key."""
+    """Checks that an Azure service can encrypt with a key, and returns the key."""
     parts = urlsplit(url)
     vault = store.named(VAULTS, parts.netloc.removesuffix(SUFFIX))
     key = vault and store.find(vault.id + "/".join(parts.path.split("/")[:3]))
@@ -93,7 +93,7 @@ def is_open(vault: Entry) -> bool:
 
 
 def write_encryption_set(change: Change) -> None:
-    """An identity of the set's own can only get its role afterwards."""
+    """A system-assigned identity can only get its role afterwards."""
     has_own = at(change.new.body, "identity.principalId")
     url = at(change.properties, "activeKey.keyUrl", "")
     principal = "" if has_own else principal_of(change.new)

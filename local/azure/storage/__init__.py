@@ -1,1 +1,1 @@
-"""Blob Storage and queues: Azurite behind a door that checks tokens and roles."""
+"""Blob Storage and queues: Azurite behind a gateway that checks tokens and roles."""

@@ -1,4 +1,4 @@
-"""Runs Azurite for the door, on ports that it chooses itself."""
+"""Runs Azurite for the gateway, on ports that it chooses itself."""
 
 import asyncio
 import os
@@ -12,14 +12,14 @@ from clickhouse_byoc.local.errors import LocalError
 SERVICES = ("blob", "queue", "table")
 OPTIONS = ("--disableTelemetry", "--inMemoryPersistence", "--skipApiVersionCheck", "--silent")
 KEEP_ALIVE = ("--blobKeepAliveTimeout", "3600")
-"""After a long request, it would close connections on which the next one is already waiting."""
+"""Otherwise, after a long request, Azurite closes connections on which the next one is waiting."""
 LISTENING = re.compile(r"Azurite (\w+) service is successfully listening at (\S+)")
 PRELOAD = Path(__file__).with_name("behind_door.js")
 
 
 @asynccontextmanager
 async def run_azurite(program: Path, address: str, folder: Path) -> AsyncIterator[dict[str, str]]:
-    """Gives the URLs of its services, by their names."""
+    """Yields the URLs of Azurite's services, keyed by name."""
     folder.mkdir(parents=True, exist_ok=True)
     places = [
         word for name in SERVICES for word in (f"--{name}Host", address, f"--{name}Port", "0")

@@ -16,7 +16,7 @@ MAX_LIFETIME = timedelta(days=7)
 TENANT = "00000000-0000-0000-0000-000000000000"
 LETTERS = {"GET": "r", "HEAD": "r", "PUT": "w", "POST": "w", "DELETE": "d"}
 VERSIONS = ("2020-12-06", "2025-07-05")
-"""From the first to before the second, the signed text is the same."""
+"""The signed text is the same from the first version up to, but excluding, the second."""
 BEFORE_RESOURCE = ("sp", "st", "se")
 OF_KEY = ("skoid", "sktid", "skt", "ske", "sks", "skv")
 AFTER_KEY = ("saoid", "suoid", "scid", "sip", "spr", "sv", "sr", "snapshot", "ses")
@@ -48,7 +48,7 @@ class Delegations:
         return hmac.digest(self.secret, "\n".join((account, *values)).encode(), "sha256")
 
     def token_of(self, method: str, target: Target, query: Mapping[str, str]) -> str:
-        """Whose roles decide, if the signature allows the request."""
+        """Returns the token whose roles decide access, if the signature allows the request."""
 
         def lines(*names: str) -> tuple[str, ...]:
             return tuple(query.get(name, "") for name in names)

@@ -178,7 +178,8 @@ class Door:
         return f"{method} {path} HTTP/1.1\r\n{lines}"
 
     async def require_holder(self, target: Target) -> None:
-        """Gives Azurite the container or queue that Resource Manager has: empty, if it is new."""
+        """Ensures that Azurite has Resource Manager's container or queue; a new one starts
+        empty."""
         creation = self.gate.creation_of(target.account, target.child)
         if creation is None:
             kind = "container" if target.service == "blob" else "queue"
@@ -195,7 +196,7 @@ class Door:
     async def send(
         self, method: str, target: Target, rest: str, body: bytes | None = None, /, **headers: str
     ) -> bytes | None:
-        """None if Azurite refuses."""
+        """Returns None if Azurite refuses."""
         url = f"{self.urls[target.service]}/{target.account}/{target.holder}{rest}"
         async with self.session.request(method, url, headers=ALLOWS | headers, data=body) as answer:
             content = await answer.read()
@@ -243,7 +244,7 @@ async def serve_storage(
             connector=TCPConnector(limit=0, keepalive_timeout=2),  # Azurite's is 5 s
             timeout=ClientTimeout(),
             auto_decompress=False,
-            skip_auto_headers=("Content-Type", "Accept-Encoding"),  # a shared key signs the first
+            skip_auto_headers=("Content-Type", "Accept-Encoding"),  # Content-Type is signed
         ) as session,
     ):
         door, application = (

@@ -1,4 +1,4 @@
-"""What the storage door asks of Resource Manager and Entra ID."""
+"""The questions that the storage gateway asks Resource Manager and Entra ID."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field
@@ -6,7 +6,7 @@ from typing import Protocol
 
 
 class InvalidTokenError(Exception):
-    """Not signed by Entra ID, expired, or for another audience than Azure Storage."""
+    """The token is not signed by Entra ID, has expired, or is not meant for Azure Storage."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -21,7 +21,8 @@ class Need:
     is_data_action: bool = True
     sub_operation: str = ""
     attributes: Mapping[str, str] = field(default_factory=dict)
-    """For conditions, by their full names, such as "@Resource[.../containers/blobs:path]"."""
+    """The attributes for conditions, by full name, such as
+    "@Resource[.../containers/blobs:path]"."""
     is_delegated: bool = False
     """The request has a signature whose key was given to the token, which may have expired."""
 

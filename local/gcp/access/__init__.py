@@ -1,1 +1,1 @@
-"""Who calls, what a call needs, and whether the IAM policies allow it."""
+"""Identifies callers, finds the permissions that a call needs, and evaluates IAM policies."""

@@ -53,7 +53,7 @@ def is_allowed(store: Store, member: str, need: Need) -> bool:
 
 
 def holders(store: Store, resource: str) -> Iterator[str]:
-    """The resource and all above it: each may have a policy that applies."""
+    """Yields the resource and its ancestors, each of which may have a policy that applies."""
     service, _, path = resource.partition("/")
     if service == "storage":
         bucket = "/".join(path.split("/")[:2])

@@ -74,7 +74,7 @@ class Parser:
         self.left = left
 
     def take(self, *wanted: str) -> str | None:
-        """The next token, if it is one of these."""
+        """Consumes the next token if it is one of `wanted`."""
         return self.left.pop(0) if self.left and self.left[0] in wanted else None
 
     def need(self, wanted: str) -> None:
@@ -169,7 +169,7 @@ def combine(how: Callable[[Any], bool], first: Expression, second: Expression) -
 
 
 def extract(text: str, template: str) -> str:
-    """What stands at the `{name}` of the template; empty unless the text has both its sides."""
+    """Returns the text that matches the template's `{name}`, or "" if either side is missing."""
     before, _, rest = template.partition("{")
     after = rest.partition("}")[2]
     start = text.find(before)

@@ -38,7 +38,8 @@ class Gate:
         self.trace: deque[TracedCall] = deque(maxlen=MAX_TRACED_CALLS)
         self.principals: tuple[str, ...] = ()
         self.refuse = True
-        """Else the calls of the principals are written down with what they lack, and go on."""
+        """If false, the principals' calls are recorded with their missing permissions and
+        proceed."""
         self.propagation_s = 0.0
         """How long Google's services do not see a new policy of a key."""
 

@@ -19,15 +19,16 @@ EMAIL_SCOPE = "https://www.googleapis.com/auth/userinfo.email"
 
 
 def new_token(member: str, expires_at: float, scopes: Sequence[str] | None = None) -> str:
-    """For a member as IAM writes it, such as serviceAccount:a@p.iam.gserviceaccount.com. Without
-    `scopes`, the token has those of a login with gcloud."""
+    """Returns a token for a member as IAM writes it, such as
+    serviceAccount:a@p.iam.gserviceaccount.com. Without `scopes`, the token has those of a login
+    with gcloud."""
     anonymous = {} if scopes is None or EMAIL_SCOPE in scopes else {"shows_email": False}
     text = json.dumps({"member": member, "expires_at": expires_at, **anonymous})
     return PREFIX + base64.urlsafe_b64encode(text.encode()).decode().rstrip("=")
 
 
 def member_of(token: str, now: float) -> str | None:
-    """Whose token it is; None once it has expired."""
+    """Returns the member that owns the token, or None if it is malformed or has expired."""
     if not token.startswith(PREFIX):
         return OWNER
     try:

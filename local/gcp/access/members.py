@@ -1,4 +1,4 @@
-"""Members of IAM policies: each must be somebody whom Google knows."""
+"""Validates the members of IAM policies: each must be a principal that Google knows."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ def require_member(call: Call, member: str) -> None:
 
 
 def is_foreign(call: Call, member: str) -> bool:
-    """The organization has the domains of the settings, and the first project."""
+    """The organization consists of the settings' domains and the first project."""
     settings = call.cloud.settings
     if settings.member_domains is None:
         return False
@@ -75,7 +75,7 @@ def require_account(call: Call, name: str, domain: str) -> None:
 
 
 def is_account(call: Call, name: str, domain: str) -> bool:
-    """One of a project's own, or Google's: that exists once its service is enabled."""
+    """Accepts a project's own accounts, and Google's once their service is enabled."""
     projects = call.cloud.projects
     if domain in ("developer.gserviceaccount.com", "cloudservices.gserviceaccount.com"):
         return name.partition("-")[0] in projects.by_number

@@ -30,7 +30,7 @@ BASIC = ("browser", "editor", "owner", "viewer")
 ROLES = (*PERMISSIONS, *BASIC)
 INCLUDED_ROLES = (*BASIC, "container.serviceAgent")
 MAX_KINDS = 60
-"""Roles for whole jobs have more kinds of resources, and no place in a deployment."""
+"""Broad job roles cover more kinds of resources than this, and do not belong in a deployment."""
 
 TAGS = re.compile(r"TagBinding|EffectiveTags")
 

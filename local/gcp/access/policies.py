@@ -24,7 +24,7 @@ def policy(store: Store, name: str) -> Document:
 
 
 def put_policy(call: Call, name: str, given: Document) -> Document:
-    """Hold a policy in place of the one whose etag it carries."""
+    """Stores a policy in place of the one whose etag it carries."""
     old = policy(call.store, name)
     if given.get("etag", old["etag"]) != old["etag"]:
         raise aborted_error(
@@ -48,7 +48,7 @@ def put_policy(call: Call, name: str, given: Document) -> Document:
 def check_binding(
     call: Call, binding: Document, given: Document, held: set[tuple[str, str, str]]
 ) -> Document:
-    """Who had a role before may keep it, even if the role is deleted."""
+    """A member that already had a role may keep it, even if the role is deleted."""
     role, condition = binding.get("role", ""), binding.get("condition")
     members = binding.get("members") or []
     for member in members:

@@ -16,7 +16,7 @@ WITH_POLICIES = (
 
 
 def test_permissions(call: Call) -> Document:
-    """Those of the permissions that the caller has."""
+    """Returns those of the requested permissions that the caller has."""
     name = f"{call.service}/{call.resource}"
     wanted = call.body.get("permissions", [])
     held = [

@@ -82,7 +82,7 @@ def first_policy(project: str, document: Document) -> Document:
 
 
 def complete_bucket(call: Call, new: Document, old: Document) -> Document:
-    """With what follows from the settings, and the refusals of those that cannot be."""
+    """Adds the derived fields, and rejects invalid settings."""
     now = call.store.now()
     if new["storageClass"] not in CLASSES:
         raise invalid(f"Invalid argument: storage class '{new['storageClass']}'.")
@@ -218,7 +218,7 @@ def layout(call: Call) -> Document:
 
 
 def managed_folders(call: Call) -> Document:
-    """None can be created here. gcloud lists them before it deletes a bucket."""
+    """Managed folders cannot be created here, but gcloud lists them before it deletes a bucket."""
     bucket(call)
     return {"kind": "storage#managedFolders"}
 

@@ -18,7 +18,7 @@ Check = Callable[[Call, Document, Document], None]
 
 
 def no_check(call: Call, new: Document, old: Document) -> None:
-    """The check of kinds that have none."""
+    """The default check, which accepts everything."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -32,7 +32,7 @@ class Kind:
     defaults: Mapping[str, Any] = field(default_factory=dict)
     fill: Check = no_check
     after_insert: Callable[[Call, str, Document], None] = lambda call, path, document: None
-    """Called after creation: what Google makes besides."""
+    """This runs after creation, and adds the resources that Google creates implicitly."""
     before_delete: Callable[[Call, str], None] = lambda call, path: None
     has_fingerprint: bool = False
     labelled: bool = False
@@ -71,7 +71,7 @@ class Kind:
         return begin(call, "insert", path, document["id"])
 
     def hold(self, call: Call, path: str, document: Document) -> None:
-        """Complete and store a new resource, whose links are whole."""
+        """Completes and stores a new resource, whose links are already absolute."""
         self.fill(call, document, {})
         self.mark(document)
         call.store.add(f"compute/{path}", self.collection, document, call.done_at())
@@ -106,7 +106,7 @@ class Kind:
         return self.change(call, new, "patch")
 
     def change(self, call: Call, new: Document, operation: str) -> Document:
-        """Hold the new document instead of the old one."""
+        """Replaces the stored document with the new one."""
         entry = call.require_entry()
         self.fill(call, new, entry.document)
         self.mark(new)
@@ -134,7 +134,7 @@ class Kind:
         return begin(call, "delete", call.resource, entry.document["id"])
 
     def is_owned(self, user: Document, document: Document) -> bool:
-        """Whether Google made the user together with this resource, and removes it likewise."""
+        """Whether Google creates and deletes `user` together with this resource."""
         if self.noun != "network":
             return False
         if user["kind"] == "compute#route":
@@ -143,7 +143,6 @@ class Kind:
 
 
 def fields_kept_on_replace(old: Document) -> Document:
-    """What stays where a request replaces the whole resource."""
     kept = ("creationTimestamp", "id", "kind", "name", "region", "selfLink", "zone")
     return {name: old[name] for name in kept if name in old}
 

@@ -41,7 +41,7 @@ def path_of(value: str) -> str:
 
 
 def full_path(call: Call, value: str) -> str:
-    """The same for a link that begins at its region, or with `global`."""
+    """Works like `path_of`, but also for a link that begins at its region or with `global`."""
     path = path_of(value)
     return path if path.startswith("projects/") else f"projects/{call.project}/{path}"
 

@@ -26,7 +26,7 @@ def fill(call: Call, new: Document, old: Document) -> None:
 
 
 def after_insert(call: Call, path: str, document: Document) -> None:
-    """The way to the internet, and in auto mode a subnetwork for each region."""
+    """Creates the default internet route and, in auto mode, a subnetwork for each region."""
     project = call.project
     route = f"default-route-{document['id'][-16:]}"
     call.store.add(

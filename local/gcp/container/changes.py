@@ -23,10 +23,11 @@ PLACES = {
     "desiredNodePoolAutoConfigResourceManagerTags": "nodePoolAutoConfig.resourceManagerTags",
     "desiredStackType": "ipAllocationPolicy.stackType",
 }
-"""Where a wish ends up, unless a field of the cluster or of its networkConfig has its name."""
+"""Maps a desired value to the field that it sets, unless the cluster or its networkConfig has a
+field of that name."""
 
 SWITCHES = frozenset({"desiredIntraNodeVisibilityConfig", "desiredL4ilbSubsettingConfig"})
-"""Wishes that are messages with `enabled`, for fields that are plain."""
+"""These desired values are messages with `enabled`, but their fields are plain booleans."""
 
 TOGETHER = (
     frozenset(
@@ -37,10 +38,10 @@ TOGETHER = (
     ),
     frozenset({"desiredLoggingService", "desiredMonitoringService"}),
 )
-"""Fields that one request may have; of all others it has one."""
+"""Fields that one request may combine; any other field must come alone."""
 
 OF_POOLS = {"desiredNodePoolAutoscaling": "autoscaling", "desiredNodeVersion": "version"}
-"""Wishes that are about the cluster's node pools, or about the one that is named."""
+"""These desired values apply to the cluster's node pools, or to the named one."""
 
 
 def place_of(wish: str) -> str:

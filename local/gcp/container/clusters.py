@@ -123,7 +123,7 @@ def cluster_document(call: Call, path: str, given: Document) -> Document:
 
 
 def private_nodes(given: Document) -> bool:
-    """An older field says the same."""
+    """Falls back to an older field with the same meaning."""
     config = given.get("networkConfig") or {}
     former = given.get("privateClusterConfig") or {}
     return bool(config.get("defaultEnablePrivateNodes", former.get("enablePrivateNodes", False)))
@@ -134,7 +134,7 @@ def default_locations(location: str) -> list[str]:
 
 
 def with_fingerprints(cluster: Document) -> Document:
-    """With the fingerprints of its present content, and the state that follows from its wishes."""
+    """Updates the fingerprints, and the current state that follows from the desired state."""
     encryption = cluster["databaseEncryption"]
     cluster["databaseEncryption"] = encryption | {
         "currentState": f"CURRENT_STATE_{encryption['state']}"

@@ -1,4 +1,4 @@
-"""What GKE answers of a cluster for which nobody asked."""
+"""The default values that GKE reports for a cluster."""
 
 from __future__ import annotations
 

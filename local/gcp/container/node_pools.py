@@ -23,7 +23,7 @@ WRAPPED_FIELDS = {
     "tags": "tags",
     "taints": "taints",
 }
-"""Fields of a request that hold a value of that name instead of being it."""
+"""Request fields that wrap their value in a message, under the given name."""
 
 
 def pool_entry(call: Call) -> Entry:

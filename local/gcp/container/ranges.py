@@ -1,5 +1,5 @@
-"""Where pods and Services get their addresses: from ranges of the subnetwork, which GKE adds itself
-if the request names none."""
+"""Address ranges of pods and Services. They belong to the subnetwork, and GKE adds them itself if
+the request names none."""
 
 from __future__ import annotations
 
@@ -73,7 +73,7 @@ def free_range(call: Call, subnetwork: Document, wanted: str, found: Document) -
 
 
 def own_ranges(cluster: Document) -> list[Document]:
-    """Those that GKE made for the cluster."""
+    """Returns the ranges that GKE created for the cluster."""
     policy = cluster["ipAllocationPolicy"]
     return [
         {"ipCidrRange": policy[f"{what}Ipv4Cidr"], "rangeName": own_name(cluster["name"], kind)}

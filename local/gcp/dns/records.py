@@ -1,4 +1,4 @@
-"""Record sets: changed one by one, or several at once by a change that is done whole or not."""
+"""Record sets, changed one by one or in an atomic batch."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Managed zones, which go only when nothing but Google's own records is left."""
+"""Managed zones, which can be deleted only when just Google's own records remain."""
 
 from __future__ import annotations
 

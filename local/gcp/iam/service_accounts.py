@@ -18,7 +18,7 @@ MAX_LIFETIME_S = 3600
 
 
 def account(call: Call) -> Entry:
-    """By address or unique id, in any project that the address names."""
+    """Finds the account by email or by unique ID, in any project."""
     found = call.entry()
     for entry in call.store.entries_of(COLLECTION) if found is None else ():
         if entry.document["uniqueId"] == call.resource.rpartition("/")[2]:
@@ -118,7 +118,7 @@ def is_disabled(store: Store, member: str) -> bool:
 
 
 def account_of_member(store: Store, member: str) -> Document:
-    """Empty if the member is not a service account of a project here."""
+    """Returns an empty document if the member is not a service account of a project here."""
     email = member.removeprefix("serviceAccount:")
     project = email.partition("@")[2].partition(".")[0]
     found = store.find(f"iam/projects/{project}/serviceAccounts/{email}")

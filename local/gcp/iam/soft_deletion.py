@@ -18,7 +18,7 @@ def require_entry(call: Call) -> Entry:
 
 
 def apply_update_mask(call: Call, old: Document, fields: frozenset[str]) -> Document:
-    """The old document with the fields of the update mask out of the body."""
+    """Returns the old document with the fields of the update mask taken from the body."""
     names = call.query.get("updateMask", ",".join(call.body)).split(",")
     names = [camel(name.partition(".")[0]) for name in names if name]
     if unknown := set(names) - fields:

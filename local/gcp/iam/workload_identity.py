@@ -1,4 +1,4 @@
-"""Workload identity pools and their providers: who from outside counts as somebody."""
+"""Workload identity pools and their providers, which map external identities to principals."""
 
 from __future__ import annotations
 
@@ -93,7 +93,7 @@ def list_pools_or_providers(call: Call) -> Document:
 
 
 def attestation_rules(call: Call) -> Document:
-    """Only trust domains have any. The genuine provider asks for those of every pool."""
+    """Only trust domains have rules. The genuine provider asks for the rules of every pool."""
     require_entry(call)
     return {}
 

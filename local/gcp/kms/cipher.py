@@ -25,7 +25,7 @@ def version_of(ciphertext: bytes) -> int:
 
 
 def decrypt(material: bytes, ciphertext: bytes, authenticated: bytes) -> bytes | None:
-    """None where the ciphertext is not one of this key, or was made with other data."""
+    """Returns None if the ciphertext was made with another key or other authenticated data."""
     head, nonce, rest = ciphertext[:4], ciphertext[4:16], ciphertext[16:]
     try:
         return AESGCM(material).decrypt(nonce, rest, authenticated + head)

@@ -104,7 +104,6 @@ def create_version(call: Call) -> Document:
 
 
 def rotate_if_due(store: Store, key: Entry) -> None:
-    """A new version becomes the primary one when the time has come."""
     due, period = key.document.get("nextRotationTime"), key.document.get("rotationPeriod")
     if due and period and datetime.fromisoformat(due).timestamp() <= store.clock():
         following = store.clock() + float(period.removesuffix("s"))

@@ -87,7 +87,7 @@ def decrypt_call(call: Call) -> Document:
 
 
 def require_usable(call: Call, key: str, service: str, location: str) -> None:
-    """Whether a service's own account may encrypt with a customer's key, which must be near."""
+    """Checks that the key is in the resource's location, and that the service agent may use it."""
     agent = agent_of(call.cloud.projects.number_of(call.project), f"{service}.googleapis.com")
     name = key.partition("/cryptoKeyVersions/")[0]
     entry = call.store.find(f"cloudkms/{name}")

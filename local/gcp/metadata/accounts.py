@@ -23,7 +23,7 @@ class ServiceAccounts(Protocol):
 
 @dataclass(frozen=True)
 class StoredAccounts:
-    """Of a local Google Cloud in this process."""
+    """Reads the accounts of a local Google Cloud in this process."""
 
     store: Store
 
@@ -33,7 +33,7 @@ class StoredAccounts:
 
 @dataclass(frozen=True)
 class RemoteAccounts:
-    """Of a local Google Cloud at this URL."""
+    """Reads the accounts of a local Google Cloud at this URL."""
 
     url: str
 

@@ -1,4 +1,4 @@
-"""Who a pod is to Google, by its Kubernetes service account."""
+"""Maps a pod's Kubernetes service account to its Google identity."""
 
 from __future__ import annotations
 
@@ -36,8 +36,8 @@ def email_of(account: PodAccount, project: Project) -> str:
 
 
 def member_of(account: PodAccount, project: Project, policy: Mapping[str, Any]) -> str:
-    """As IAM writes it. `policy` is that of the Google service account. A pod without one acts
-    under its own name."""
+    """Returns the member in IAM's notation. `policy` is that of the Google service account. A pod
+    without one acts under its own name."""
     itself = (
         f"principal://iam.googleapis.com/projects/{project.number}/locations/global"
         f"/workloadIdentityPools/{project.pool}/subject/ns/{account.namespace}/sa/{account.name}"

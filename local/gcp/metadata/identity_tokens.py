@@ -24,7 +24,7 @@ class IdentityTokens:
 
     @property
     def public_key(self) -> bytes:
-        """With which services check the tokens, in PEM."""
+        """Returns the PEM key with which services verify the tokens."""
         return self.key.public_key().public_bytes(Encoding.PEM, PublicFormat.SubjectPublicKeyInfo)
 
     def make(self, email: str, audience: str) -> str:

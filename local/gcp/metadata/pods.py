@@ -22,7 +22,7 @@ from clickhouse_byoc.local.kubelet.settings import GoogleSettings
 ANNOTATION = "iam.gke.io/gcp-service-account"
 CLOUD = "gcp"
 SERVICES = ("cloudkms", "dns", "iamcredentials", "pubsub")
-"""Those that pods call, besides Cloud Storage."""
+"""The services that pods call, besides Cloud Storage."""
 
 
 class Kubernetes(Protocol):

@@ -130,9 +130,9 @@ class MetadataServer:
         self.sites: dict[str, web.TCPSite] = {}
 
     async def listen(self, address: str, port: int = PORT) -> None:
-        """For one more pod. An address that is free again keeps its server for the next one.
+        """Listens for one more pod. A freed address keeps its server for the next one.
 
-        Raises OSError, as where port 80 needs root.
+        Raises OSError, for example if port 80 needs root.
         """
         if address in self.sites:
             return

@@ -49,7 +49,7 @@ def update(call: Call) -> Document:
 
 
 def delete(call: Call) -> Document:
-    """For thirty days it can be had back."""
+    """The project can be restored for thirty days."""
     get(call)
     entry = call.require_entry()
     entry.document = entry.document | {"lifecycleState": "DELETE_REQUESTED"}

@@ -1,4 +1,4 @@
-"""Who may use the objects of a bucket."""
+"""Controls access to the objects of a bucket."""
 
 from __future__ import annotations
 
@@ -18,12 +18,12 @@ class Buckets(Protocol):
         """`member` is written as in IAM policies; `key` is empty for the bucket itself."""
 
     def settings(self, bucket: str) -> Document:
-        """Of a bucket that exists, as the JSON API has them."""
+        """Returns the settings of an existing bucket in the format of the JSON API."""
 
 
 @dataclass(frozen=True)
 class StoredBuckets:
-    """Those that the API of the local Google Cloud created, under its IAM policies."""
+    """The buckets that the API of the local Google Cloud created, under its IAM policies."""
 
     store: Store
 

@@ -23,7 +23,7 @@ class BucketApi:
     objects: Objects
     buckets: Buckets
     url: str
-    """Of the local Google Cloud; empty if there is none."""
+    """The URL of the local Google Cloud; empty if there is none."""
 
     def answer(self, request: Request, member: str | None) -> Response:
         found = BUCKET.fullmatch(request.path)

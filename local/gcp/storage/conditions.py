@@ -13,7 +13,7 @@ from clickhouse_byoc.local.gcp.storage.refusal import CONDITION_FAILED, INVALID,
 def generation_matches(
     objects: Objects, bucket: str, key: str, wanted: str | None, named: str
 ) -> Iterator[None]:
-    """Nobody else changes objects under a condition meanwhile."""
+    """Holds a lock, so that no other conditional write runs in the meantime."""
     if wanted is None:
         yield
         return

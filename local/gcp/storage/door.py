@@ -73,7 +73,7 @@ class StorageApplication:
         return batch.answers(request, call)
 
     def caller(self, request: Request) -> str | None:
-        """None without credentials. Raises RefusedError for those that are not valid."""
+        """Returns None without credentials, and raises RefusedError for invalid ones."""
         given = request.headers.get("Authorization")
         if given is None:
             return None

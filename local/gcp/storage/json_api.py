@@ -205,7 +205,7 @@ def upload_in(request: Request) -> tuple[Mapping[str, str], str, bytes]:
 
 
 def exact_content(body: bytes, content_type: str) -> bytes:
-    """The second part byte by byte: the parser of mails changes the ends of lines."""
+    """Returns the second part byte for byte, because the email parser changes line endings."""
     boundary = re.search(r'boundary="?([^";]+)"?', content_type)
     assert boundary
     border = b"--" + boundary[1].encode()

@@ -24,7 +24,7 @@ AUTHORIZATION = (
 )
 """moto answers unsigned requests like a public bucket, and does not check signatures."""
 HOST = "localhost"
-"""Under other names, moto takes the first part for the name of a bucket."""
+"""With other host names, moto takes the first label for a bucket name."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -47,9 +47,9 @@ class Objects:
         self.made: set[str] = set()
         self.written: dict[tuple[str, str], ObjectVersion] = {}
         self.soft_deleted: dict[tuple[str, str, int], SoftDeleted] = {}
-        """By bucket, name and generation."""
+        """The key is the bucket, name and generation."""
         self.turn = threading.RLock()
-        """Held by conditional writes, from the look at the object to its change."""
+        """Conditional writes hold this lock from checking the object until changing it."""
 
     def ask(
         self,

@@ -13,9 +13,9 @@ from werkzeug.wrappers import Response
 class Kind:
     status: int
     code: str
-    """Of the XML API."""
+    """The error code in the XML API."""
     reason: str
-    """Of the JSON API."""
+    """The error reason in the JSON API."""
     message: str
 
 

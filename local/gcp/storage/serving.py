@@ -1,4 +1,4 @@
-"""The door as a server in threads of this process."""
+"""Serves the storage gateway in threads of this process."""
 
 from __future__ import annotations
 

@@ -18,9 +18,9 @@ class ClusterNetwork:
     node_group: str
     node_subnet: str
     subnets: Mapping[str, Document]
-    """The properties of those in the nodes' network, by name. Empty if AKS owns the network."""
+    """The properties of the subnets in the nodes' network, by name; empty if AKS owns it."""
     public_addresses: frozenset[str]
-    """As `group/name`, in lower case."""
+    """Each is `group/name`, in lower case."""
 
 
 def find_problem(annotations: Mapping[str, str], network: ClusterNetwork) -> str | None:

@@ -56,7 +56,7 @@ def pool_of(cluster: Document, pool: Document) -> Pool:
 
 
 def nodes_of(cluster: Document, pool: Document) -> Iterator[NodeSpec]:
-    """They go round the zones. Without zones, the label holds the fault domain."""
+    """Assigns nodes to zones round-robin. Without zones, the label holds the fault domain."""
     wanted, region = pool["properties"], cluster["location"]
     size, group = vm_size(wanted["vmSize"]), cluster["properties"]["nodeResourceGroup"]
     zones = [f"{region}-{zone}" for zone in sorted(wanted.get("availabilityZones") or ())]
@@ -96,7 +96,7 @@ def nodes_of(cluster: Document, pool: Document) -> Iterator[NodeSpec]:
 
 
 def read_taint(text: str) -> Taint:
-    """From `key=value:Effect`."""
+    """Parses `key=value:Effect`."""
     pair, _, effect = text.rpartition(":")
     key, _, value = pair.partition("=")
     return Taint(key=key, value=value, effect=effect)

@@ -76,7 +76,7 @@ class AksView:
         return pod_cloud(pod, account.get("metadata", {}).get("annotations") or {}, self._owner)
 
     def has_balancer(self, service: Service) -> bool:
-        """An event says why not."""
+        """If there is none, an event gives the reason."""
         if self._seen.network is None:
             return False
         problem = find_problem(service.raw["metadata"].get("annotations") or {}, self._seen.network)

@@ -1,4 +1,4 @@
-"""A local copy of one kind of objects, kept true by list and watch."""
+"""A local copy of one kind of objects, kept up to date by list and watch."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ MAX_RETRY_S = 5.0
 
 @dataclass(frozen=True, kw_only=True)
 class Change:
-    """`old` is None for an object that appeared, `new` for one that went."""
+    """`old` is None for an object that appeared, `new` for a deleted one."""
 
     key: str
     old: Json | None

@@ -27,7 +27,7 @@ RETRY_S = 1.0
 
 
 class Directory:
-    """Changes that come together are worked off together."""
+    """Changes that arrive together are processed in one batch."""
 
     def __init__(
         self, client: Client, pods: Reflector, names: Names, proxy: ServiceProxy, api: Place
@@ -85,7 +85,7 @@ class Directory:
 
 
 def load_balancer_status(service: Service) -> Json | None:
-    """The cluster's address plays the load balancer; None where nothing has to be written."""
+    """Reports the cluster IP as the load balancer, or returns None if no update is needed."""
     if service.kind != "LoadBalancer" or service.is_headless:
         return None
     present = (service.raw.get("status") or {}).get("loadBalancer") or {}

@@ -37,7 +37,7 @@ class Question:
 
 
 def read_question(message: bytes) -> Question | None:
-    """None for what is no ordinary question."""
+    """Returns None if the message is not an ordinary query."""
     try:
         number, flags, questions = struct.unpack_from("!HHH", message)
         if flags & RESPONSE or questions != 1:
@@ -105,7 +105,8 @@ class DnsServer:
         return await self._pass_on(question, message, servers[0])
 
     async def _pass_on(self, question: Question, message: bytes, server: str) -> bytes:
-        """A server that does not answer is spared for a while: its clients would wait in vain."""
+        """A server that does not answer is skipped for a while, so that clients do not wait for
+        it."""
         loop = asyncio.get_running_loop()
         if loop.time() < self._spared_until_s:
             return header(question, SERVER_FAILURE, 0)

@@ -44,7 +44,7 @@ def headless_records(service: Service, pods: Iterable[Member]) -> Iterator[Recor
 
 
 def addresses(found: Iterable[Record], domain: str) -> Mapping[str, tuple[str, ...]]:
-    """By full name, for DNS."""
+    """Returns the addresses by fully qualified name, for DNS."""
     table: dict[str, list[str]] = {}
     for record in found:
         name = f"{record.path}.{record.namespace}.svc.{domain}".lower()

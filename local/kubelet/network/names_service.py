@@ -1,4 +1,4 @@
-"""Keeps the hosts files of the pods and of the machine true, and answers what a name means."""
+"""Keeps the hosts files of the pods and of the machine up to date, and resolves names."""
 
 from __future__ import annotations
 
@@ -26,10 +26,9 @@ connection goes on to the pod's address."""
 
 @dataclass(frozen=True, kw_only=True)
 class HostsFile:
-    """The file of one pod; `own` are the lines about the pod itself.
+    """The hosts file of one pod; `own` are the lines about the pod itself.
 
-    Containers see the folder, not the file: so a new file takes the old one's place at once, and no
-    reader meets half of it.
+    Containers mount the folder, not the file, so the file can be replaced atomically.
     """
 
     file: Path
@@ -50,7 +49,7 @@ class Names:
         self._published: Mapping[str, str] = {}
 
     def find(self, name: str) -> tuple[str, ...] | None:
-        """The addresses of a full name; none for a name that has records below it only."""
+        """Returns a full name's addresses: () if it only has records below it, None if unknown."""
         if (found := self._table.get(name)) is not None:
             return found
         wildcard = f"*.{name.partition('.')[2]}"

@@ -129,7 +129,7 @@ class Listener:
         self._splices.discard(splice)
 
     def _candidates(self, peer: str) -> Iterator[Place]:
-        """Every backend once: the client's own first, else in turn."""
+        """Yields every backend once: the client's affine backend first, then round-robin."""
         places = self.backends.places
         first = self._affine_backend(peer)
         if first in places:

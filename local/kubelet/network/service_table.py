@@ -76,7 +76,7 @@ def read_service(raw: Json) -> Service:
 
 
 def read_member(raw: Json) -> Member | None:
-    """None for a pod that has no address (yet) or has done its work."""
+    """Returns None for a pod that has no address yet or has finished."""
     spec, status, metadata = raw["spec"], raw.get("status") or {}, raw["metadata"]
     if not status.get("podIP") or status.get("phase") in ("Succeeded", "Failed"):
         return None
@@ -101,7 +101,7 @@ def read_member(raw: Json) -> Member | None:
 
 
 def members_of(service: Service, members: Iterable[Member]) -> list[Member]:
-    """The pods that get the Service's connections: if all ready ones are leaving, those."""
+    """Returns the pods that get connections. Terminating pods do only if no other pod is ready."""
     chosen = [
         one
         for one in members

@@ -91,7 +91,8 @@ def pool_of(group: NodeGroup) -> Pool:
 
 
 def nodes_of(group: NodeGroup) -> Iterator[NodeSpec]:
-    """One per instance, going round the zones, so that scaling takes the last ones away."""
+    """Yields one node per instance, round-robin over the zones, so that scaling down removes the
+    last."""
     kind = instance_type(group.instance_type)
     for index in range(group.size):
         zone = group.zones[index % len(group.zones)] if group.zones else f"{group.region}a"

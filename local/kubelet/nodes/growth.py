@@ -16,7 +16,7 @@ ZONE = "topology.kubernetes.io/zone"
 @dataclass(frozen=True, kw_only=True)
 class Pool:
     nodes: tuple[NodeSpec, ...]
-    """Those that the cloud's API counts."""
+    """The nodes that the cloud's API counts."""
     templates: tuple[NodeSpec, ...]
     """A node of each zone."""
     max_nodes: int
@@ -43,7 +43,7 @@ class Pool:
 class PodDemand:
     requests: Mapping[str, Decimal]
     node: str = ""
-    """Empty if the scheduler has found none."""
+    """This is empty if the scheduler has not found a node."""
     labels: Mapping[str, str] = field(default_factory=dict)
     """Required of the node, by the pod's selector and by the zones of its volumes."""
     tolerations: Sequence[Json] = ()

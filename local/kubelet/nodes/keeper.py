@@ -81,7 +81,7 @@ class NodeController:
         return spec.allocatable if spec else {}
 
     def set_desired(self, specs: tuple[NodeSpec, ...]) -> None:
-        """The complete list of nodes that shall be there."""
+        """Sets the complete list of nodes that should exist."""
         wanted = {spec.name: spec for spec in specs}
         if wanted == self._wanted:
             return

@@ -16,7 +16,7 @@ EVICTION_BYTES = 100 * MIB
 
 @dataclass(frozen=True, kw_only=True)
 class MachineType(InstanceType):
-    """Of the processors, GKE keeps as much as EKS."""
+    """GKE reserves as much CPU as EKS does."""
 
     @property
     def architecture(self) -> str:

@@ -128,7 +128,7 @@ def node_labels(spec: NodeSpec) -> dict[str, str]:
 
 
 def managed_record(spec: NodeSpec) -> str:
-    """Which labels and taints are ours to take away again."""
+    """Records the labels and taints that this kubelet set, and may therefore remove."""
     record = {"labels": sorted(node_labels(spec)), "taints": [one.key for one in spec.taints]}
     return json.dumps(record)
 

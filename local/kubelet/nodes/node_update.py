@@ -15,7 +15,7 @@ from clickhouse_byoc.local.kubelet.nodes.node_spec import (
 
 
 def update_patch(spec: NodeSpec, known: Json) -> Json | None:
-    """None where the node is as it should be. Labels and taints of others are left alone."""
+    """Returns None if the node is up to date. Labels and taints set by others are left alone."""
     metadata = known["metadata"]
     wanted_labels = node_labels(spec)
     present = metadata.get("labels") or {}

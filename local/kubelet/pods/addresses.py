@@ -11,7 +11,7 @@ from clickhouse_byoc.local.kubelet.errors import KubeletError
 
 
 class Addresses:
-    """Goes round the network, so that an address rests for long after its pod."""
+    """Allocates addresses round-robin, so that a freed one is not reused for a long time."""
 
     def __init__(self, network: IPv4Network, file: Path) -> None:
         self._network = network
@@ -59,5 +59,5 @@ class Addresses:
 
 
 def is_usable(address: IPv4Address) -> bool:
-    """Not one that looks like a network's or a broadcast address."""
+    """Rejects addresses that look like network or broadcast addresses."""
     return address.packed[3] not in (0, 255)

@@ -13,13 +13,13 @@ class BackoffLimits:
 
 @dataclass(frozen=True, kw_only=True)
 class Backoff:
-    """`delay_s` is in force since the attempt at `tried_at_s`; the first failure has none."""
+    """`delay_s` has applied since the attempt at `tried_at_s`; the first failure has none."""
 
     delay_s: float = 0.0
     tried_at_s: float = 0.0
 
     def open_at_s(self, failed_at_s: float, limits: BackoffLimits) -> float:
-        """When the next attempt may be made after a failure at `failed_at_s`."""
+        """Returns the earliest time of the next attempt after a failure at `failed_at_s`."""
         return failed_at_s if self._is_over(failed_at_s, limits) else failed_at_s + self.delay_s
 
     def after_attempt(self, failed_at_s: float, now_s: float, limits: BackoffLimits) -> Backoff:
@@ -33,7 +33,7 @@ class Backoff:
 
 
 def duration_text(seconds: float) -> str:
-    """As Go prints a duration: 10s, 1m20s, 5m0s."""
+    """Formats a duration as Go does: 10s, 1m20s, 5m0s."""
     if seconds < 1:
         return f"{round(seconds * 1000)}ms"
     minutes, rest = divmod(seconds, 60)

@@ -39,9 +39,9 @@ class PodCloud:
     env: Mapping[str, str] = field(default_factory=dict)
     token: IdentityToken | None = None
     files: tuple[Path, ...] = ()
-    """Of this machine, shown at the same paths."""
+    """Files of this machine that the pod sees at the same paths."""
     skipped: Mapping[str, PodCloud] = field(default_factory=dict)
-    """What the containers get instead that the webhook leaves out, by their names."""
+    """The settings for containers that the webhook skips, keyed by container name."""
 
 
 class CloudIdentity(Protocol):
@@ -68,7 +68,7 @@ class Association:
 def pod_cloud(
     association: Association | None, endpoint: str, region: str, credentials_url: str | None
 ) -> PodCloud:
-    """As EKS's webhook does it; the endpoint stands in for AWS's own names."""
+    """Builds the environment as EKS's webhook does; the endpoint replaces AWS's host names."""
     env = {
         "AWS_ENDPOINT_URL": endpoint,
         "AWS_EC2_METADATA_DISABLED": "true",

@@ -73,7 +73,7 @@ def jail_of(slot: Slot, ready: PodSandbox, image: Image, shared: WorkerContext) 
 
 
 def with_attempt_files(jail: Jail, slot: Slot, isolation: Isolation) -> Jail:
-    """Give the attempt that has begun its folder and its termination message."""
+    """Creates the folder and the termination message file of the attempt that has begun."""
     folder = slot.attempt_folder
     folder.mkdir(parents=True, exist_ok=True)
     message = folder / "message"
@@ -113,9 +113,9 @@ def own_binds(ready: PodSandbox) -> Iterator[Bind]:
 
 
 def refuse_what_cannot_be_placed(binds: Iterable[Bind]) -> None:
-    """Without namespaces a volume is in its place only if it is that place.
+    """Without namespaces, a volume can be mounted only if its source is its target path.
 
-    What every pod gets without asking for it is left out.
+    The service account volume, which every pod gets by default, is exempt.
     """
     for bind in binds:
         if str(bind.source) == bind.target or bind.target.startswith(SERVICE_ACCOUNT_FOLDER):

@@ -1,4 +1,4 @@
-"""What is known of one container at one moment."""
+"""A snapshot of one container's state."""
 
 from __future__ import annotations
 
@@ -34,9 +34,9 @@ State: TypeAlias = Waiting | Running | Terminated
 
 @dataclass(frozen=True, kw_only=True)
 class ContainerView:
-    """`is_started` is the startup gate, `is_ready` the last word of the readiness probe.
+    """`is_started` and `is_ready` are the latest verdicts of the startup and readiness probes.
 
-    `image` is what the last run was started from, which the spec may have left behind.
+    `image` is the image of the last run, which may differ from the current spec.
     """
 
     container: Container

@@ -23,7 +23,7 @@ class PodTerminator:
             self._deadline.shorten(grace_s)
 
     async def stop_all(self, pod: Pod, deadline: Deadline) -> None:
-        """Sidecars go last, the one that was started first at the very end."""
+        """Sidecars stop last, in reverse order of their start."""
         self._deadline = deadline
         running = [slot for slot in self._slots.values() if slot.is_running]
         await asyncio.gather(*(self._stop(slot, pod, deadline, running) for slot in running))

@@ -68,7 +68,7 @@ def value_of(
     configs: Configs,
     known: Mapping[str, str],
 ) -> str | None:
-    """None leaves the variable out: its key is absent and optional."""
+    """Returns None to omit the variable, if its key is absent and optional."""
     if variable == LISTENING_EVERYWHERE:
         return facts.pod_ip
     source = variable.get("valueFrom")

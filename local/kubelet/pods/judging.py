@@ -1,4 +1,4 @@
-"""Ends of a pod that its containers have not chosen: out of time, or too large."""
+"""Decides when a pod is ended from outside, for exceeding its deadline or its size limits."""
 
 from __future__ import annotations
 

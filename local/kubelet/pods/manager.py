@@ -32,7 +32,7 @@ class PodManager:
         return list(self._workers.values())
 
     def begin(self, shared: WorkerContext) -> None:
-        """The first list of pods is there: take up those of earlier, end what nobody knows of."""
+        """Call this after the first list of pods: it adopts earlier pods and kills unknown ones."""
         self._shared = shared
         known = {uid_of(raw) for raw in self._pods.items()}
         self._end_unknown(shared, known)

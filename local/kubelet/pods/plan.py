@@ -57,7 +57,7 @@ def decide(pod: Pod, seen: Mapping[str, ContainerObservation], now_s: float) -> 
 
 
 def has_passed(container: Container, state: ContainerObservation) -> bool:
-    """Whether the next container in the line may start."""
+    """Whether the next container in the sequence may start."""
     if container.kind is ContainerKind.SIDECAR:
         return state.stage is Stage.RUNNING and state.is_started
     return state.stage is Stage.EXITED and state.exit_code == 0

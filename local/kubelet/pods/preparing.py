@@ -1,4 +1,4 @@
-"""Makes ready what all containers of a pod need: address, names, volumes, identity."""
+"""Prepares what all containers of a pod need: address, names, volumes, identity."""
 
 from __future__ import annotations
 

@@ -71,7 +71,7 @@ class Starter:
         return True
 
     def report_backoff(self, slot: Slot, pod: Pod) -> None:
-        """The container waits for the end of a back-off: say so, once."""
+        """Reports once that the container is waiting for a back-off to end."""
         waiting = slot.waiting
         if waiting and waiting.reason == "ErrImagePull":
             text = f'Back-off pulling image "{slot.container.image}"'
@@ -97,7 +97,7 @@ class Starter:
             self._shared.record_event(pod, Kind.WARNING, "BackOff", text, slot.container)
 
     def _report_pulling(self, slot: Slot, pod: Pod, message: str) -> None:
-        """As with a slow registry; the pod is woken when the program is there."""
+        """Reports the wait as a slow image pull; the pod is woken when the program is available."""
         waiting = Waiting(reason="ContainerCreating", message=message)
         if slot.waiting != waiting:
             text = f'Pulling image "{slot.container.image}": {message}'

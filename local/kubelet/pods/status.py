@@ -123,7 +123,7 @@ class Condition:
 
 
 def conditions(view: PodView, phase: Phase, previous: Json, now_s: float) -> Iterator[Json]:
-    """Other owners' conditions (PodScheduled, readiness gates) are not in here."""
+    """Other owners' conditions (PodScheduled, readiness gates) are not included."""
     before = {one["type"]: one for one in previous.get("conditions") or ()}
     containers_ready = containers_condition(view, phase)
     for condition in (

@@ -151,7 +151,7 @@ def termination_message(slot: Slot, code: int) -> str:
 def read_message(file: Path) -> str:
     try:
         with file.open("rb") as message:
-            message.seek(max(file.stat().st_size - MAX_MESSAGE_BYTES, 0))  # its end
+            message.seek(max(file.stat().st_size - MAX_MESSAGE_BYTES, 0))  # keep the tail
             return message.read(MAX_MESSAGE_BYTES).decode(errors="replace")
     except FileNotFoundError:
         return ""

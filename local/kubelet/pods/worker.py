@@ -38,7 +38,7 @@ MIN_MOUNT_RETRY_S = 0.5
 MAX_MOUNT_RETRY_S = 10.0
 FORCED_GRACE_S = 1.0
 LOG_RETENTION_S = 60.0
-"""After the pod is deleted. Every kubelet looks for such logs once a minute."""
+"""The time counts from the pod's deletion. Every kubelet looks for such logs once a minute."""
 
 
 class PodWorker:
@@ -100,7 +100,7 @@ class PodWorker:
         self.wake()
 
     def forget(self) -> None:
-        """The API object is gone: so must be the pod."""
+        """Stops the pod, because its API object has been deleted."""
         self._is_forgotten = True
         self._ending.shorten(FORCED_GRACE_S)
         self.wake()

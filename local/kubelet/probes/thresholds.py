@@ -1,4 +1,4 @@
-"""When a run of probe results changes the verdict."""
+"""Decides when consecutive probe results change the verdict."""
 
 from __future__ import annotations
 

@@ -56,7 +56,7 @@ class ContainerLog:
             loop.add_reader(handle, self._read, stream)
 
     def open_writers(self) -> tuple[int, int]:
-        """Ends for the container. They can be read, too: a pipe never lacks a reader."""
+        """Opens the container's ends read-write, so that a pipe never lacks a reader."""
         handles = []
         for stream in self._rest:
             handle = os.open(self._pipe(stream), os.O_RDWR)
@@ -66,13 +66,13 @@ class ContainerLog:
         return handles[0], handles[1]
 
     def pump(self) -> None:
-        """Take everything that is in the pipes now."""
+        """Reads everything that is currently in the pipes."""
         for stream in list(self._readers):
             while self._read(stream):
                 pass
 
     def close(self) -> None:
-        """The container has ended: take the rest and let go."""
+        """Drains and removes the pipes after the container has ended."""
         if self.is_closed:
             return
         self.pump()
@@ -91,7 +91,7 @@ class ContainerLog:
         self._announce()
 
     def release(self) -> None:
-        """The kubelet goes, the container stays: leave the pipes."""
+        """Stops reading but keeps the pipes, because the container outlives the kubelet."""
         for handle in self._readers.values():
             asyncio.get_running_loop().remove_reader(handle)
             os.close(handle)
@@ -155,7 +155,8 @@ class ContainerLog:
 
 
 def next_name(file: Path) -> Path:
-    """Every kubelet adds the time in seconds. Here a log can be full again within the same one."""
+    """Appends the time in seconds, like any kubelet, advancing it if a log fills within a
+    second."""
     moment = datetime.datetime.now(datetime.UTC)
     for newest in rotated_files(file)[:1]:
         last = datetime.datetime.strptime(newest.name.rpartition(".")[2], ROTATION_TIME_FORMAT)

@@ -19,7 +19,7 @@ GRACE_S = 2.0
 
 @dataclass(frozen=True, kw_only=True)
 class ExecTarget:
-    """Where to run: the container's first process, its folder and its environment."""
+    """The target of an exec: the container's first process, its folder and its environment."""
 
     process: ContainerProcess
     isolation: Isolation

@@ -20,8 +20,8 @@ Start = Callable[[Sequence[str]], subprocess.Popen[bytes]]
 
 @dataclass(frozen=True, kw_only=True)
 class Delivery:
-    """Of a program that may still be missing, as with a slow registry. `command` fetches it, and
-    `failure` is a file that says why it will not come."""
+    """The download of a program that may still be missing, as with a slow registry. `command`
+    fetches it, and `failure` is a file that says why it failed."""
 
     program: Path
     command: tuple[str, ...]
@@ -118,10 +118,10 @@ class ImageMap:
         return image
 
     def stop_signal(self, container: Container) -> signal.Signals:
-        """The one that the container's image names."""
+        """Returns the stop signal of the container's image."""
         try:
             return self.program_for(container).stop_signal
-        except ImageError:  # its entry went after it was started
+        except ImageError:  # its entry was removed after the start
             return signal.SIGTERM
 
     def own_name_is_local(self, container: Container) -> bool:

@@ -35,7 +35,7 @@ class Jail:
     group: int | None
     read_only_root: bool
     root: Path = Path("/")
-    """Whose programs and libraries it sees: the machine's, or an image's own."""
+    """The root of the programs and libraries that it sees: the machine's, or an image's own."""
 
     @property
     def status_file(self) -> Path:

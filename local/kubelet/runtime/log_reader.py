@@ -115,7 +115,7 @@ def newest_first(file: Path) -> Iterator[Path]:
 
 
 def tail_offset(file: Path, wanted: int) -> tuple[int, int]:
-    """Where the last `wanted` lines begin, and how many of them there are."""
+    """Returns the offset at which the last `wanted` lines begin, and how many of them there are."""
     with file.open("rb") as log:
         position = log.seek(0, 2)
         count = 0

@@ -47,7 +47,7 @@ class ContainerProcess:
         self.inner.send(number)
 
     def kill(self) -> None:
-        """The container's first process takes every other one with it."""
+        """Killing the container's first process kills all the others."""
         self.inner.kill()
 
     async def exit_code(self) -> int:
@@ -107,7 +107,7 @@ def spawn(command: Command, jail: Jail, log: ContainerLog) -> int:
     finally:
         for handle in (status, options, output, errors):
             os.close(handle)
-    process.returncode = 0  # waited for by its number, so that Popen must not
+    process.returncode = 0  # we wait by PID, so Popen must not
     return process.pid
 
 

@@ -58,7 +58,7 @@ def set_once(future: asyncio.Future[None]) -> None:
 
 
 def identify(pid: int) -> ProcessId | None:
-    """None for a process that has ended, also if nobody has waited for it yet."""
+    """Returns None for a process that has ended, even if it is still a zombie."""
     try:
         fields = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()
     except (FileNotFoundError, ProcessLookupError):

@@ -48,7 +48,7 @@ class ExecRequest:
 
     @property
     def streams(self) -> int:
-        """How many the client opens, with the one for the result."""
+        """Returns how many streams the client opens, including the one for the result."""
         return 1 + sum((self.has_input, self.has_output, self.has_errors, self.is_terminal))
 
 

@@ -1,5 +1,5 @@
-"""Who may ask the kubelet what: certificates that it knows, and tokens that the API server vouches
-for and authorizes, as a real kubelet's webhook mode does."""
+"""Authenticates and authorizes requests to the kubelet. It accepts known certificates, and tokens
+that the API server verifies and authorizes, like a real kubelet in webhook mode."""
 
 from __future__ import annotations
 

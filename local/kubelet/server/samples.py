@@ -1,4 +1,4 @@
-"""What containers use at one moment, by pod."""
+"""Samples of the containers' resource usage, by pod."""
 
 from __future__ import annotations
 

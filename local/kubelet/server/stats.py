@@ -1,4 +1,4 @@
-"""CPU and memory of nodes, pods and containers: the kubelet's pages that tell of them."""
+"""The kubelet's endpoints for the CPU and memory of nodes, pods and containers."""
 
 from __future__ import annotations
 
@@ -15,7 +15,8 @@ from clickhouse_byoc.local.kubelet.server.metric_text import container_lines, me
 from clickhouse_byoc.local.kubelet.server.samples import PodSample, measure, pod_sample
 
 MAX_SAMPLE_AGE_S = 10.0
-"""As in a genuine kubelet. To measure memory exactly, the kernel walks all pages of a process."""
+"""A genuine kubelet uses the same age. To measure memory exactly, the kernel walks all pages of a
+process."""
 
 
 class Stats:

@@ -1,4 +1,4 @@
-"""The fill of claimed volumes: /metrics, as far as a kubelet's own page tells of volumes."""
+"""The usage of claimed volumes, as in the volume metrics of a kubelet's /metrics."""
 
 from __future__ import annotations
 
@@ -20,8 +20,8 @@ from clickhouse_byoc.local.kubelet.volumes.mounter import claim_name, used_bytes
 
 FAMILIES = ("capacity", "used", "available")
 REST = 100
-"""Volumes hold up to some hundred thousand files. A walk over them is followed by a rest of so many
-times its own length, in which what it found is told again."""
+"""Volumes hold up to a few hundred thousand files. After a walk, its result is reused for this many
+times the walk's duration."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -52,7 +52,7 @@ class VolumeMetrics:
         self._pods = pods
         self._claims = claims
         self._thread = ThreadPoolExecutor(max_workers=1, thread_name_prefix="volumes")
-        """Of its own: the pods' work must not wait behind a walk."""
+        """A dedicated thread keeps the pods' work from waiting behind a directory walk."""
         self._measuring: asyncio.Task[list[VolumeUsage]] | None = None
         self._known: list[VolumeUsage] | None = None
         self._rest_until_s = 0.0
@@ -63,7 +63,8 @@ class VolumeMetrics:
         return web.Response(text="".join(metric_lines(fills)), content_type="text/plain")
 
     async def _fills(self) -> list[VolumeUsage]:
-        """The last known ones while newer ones are found out; who is the first waits for them."""
+        """Returns the last known values during a refresh; the caller that starts one waits for
+        it."""
         if self._measuring is None and time.monotonic() >= self._rest_until_s:
             self._measuring = asyncio.create_task(self._measure())
         elif self._known is not None:
@@ -84,7 +85,7 @@ class VolumeMetrics:
         return fills
 
     def _volumes(self) -> Iterator[ClaimedVolume]:
-        """Those of running pods; a volume that several pods share is told once."""
+        """Yields the volumes of running pods; a volume that several pods share is yielded once."""
         seen = set()
         for worker in self._pods.workers:
             for claim in claims_of(worker.pod):

@@ -23,7 +23,7 @@ PROVISIONERS = {
     "disk.csi.azure.com": "disk.csi.azure.com",
     "rancher.io/local-path": "rancher.io.local-path",
 }
-"""By the name in a storage class: the driver that makes its volumes."""
+"""Maps the provisioner in a storage class to the driver that creates its volumes."""
 PROVISIONER_OF_CLAIM = "volume.kubernetes.io/storage-provisioner"
 SELECTED_NODE = "volume.kubernetes.io/selected-node"
 PROVISIONED_BY = "pv.kubernetes.io/provisioned-by"
@@ -50,7 +50,7 @@ class Claims:
         self.bound: Callable[[], None] = lambda: None
 
     def folder_of(self, namespace: str, name: str) -> Path:
-        """Where the bound volume of a claim is."""
+        """Returns the folder of the volume that is bound to a claim."""
         claim = self.claims.get(f"{namespace}/{name}")
         if claim is None:
             raise MountError(f'persistentvolumeclaim "{name}" not found')

@@ -20,7 +20,7 @@ from clickhouse_byoc.local.kubelet.volumes.payload import Tokens, is_payload_vol
 
 @dataclass(frozen=True, kw_only=True)
 class Volume:
-    """Where a volume is on this machine; containers never write to an `is_shown_only` one."""
+    """A volume's location on this machine; containers never write to an `is_shown_only` one."""
 
     name: str
     path: Path

@@ -11,7 +11,7 @@ OWN = (Path("/var/log"), Path("/var/lib"))
 
 
 def place_on(nodes_folder: Path, node: str, path: Path) -> Path:
-    """Where this machine has a path of a node."""
+    """Translates a path on a node to its location on this machine."""
     if not any(path.is_relative_to(own) for own in OWN):
         return path
     place = nodes_folder / node / path.relative_to("/")

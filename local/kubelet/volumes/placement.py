@@ -1,4 +1,4 @@
-"""Where a container sees the volumes of its pod."""
+"""Places the volumes of a pod in its containers."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ def binds_of(
 
 
 def make_nested_mount_points(container: Container, outer: VolumeMount, volume: Volume) -> None:
-    """They could not be created once the volume is mounted read-only."""
+    """The mount points could not be created once the volume is mounted read-only."""
     for inner in (Path(absolute(each.path)) for each in container.mounts if not each.sub_path):
         if inner.is_relative_to(absolute(outer.path)):
             (volume.path / inner.relative_to(absolute(outer.path))).mkdir(

@@ -30,7 +30,7 @@ class PodTokens:
 
     @property
     def renew_at_s(self) -> float | None:
-        """When the first of them is due."""
+        """Returns the time at which the first token is due for renewal."""
         return min((token.renew_at_s for token in self._issued.values()), default=None)
 
     async def token(self, wish: TokenSpec) -> str:

@@ -36,7 +36,7 @@ Found = TypeVar("Found")
 
 
 class WaitTimeoutError(PluginError):
-    """What was waited for did not come."""
+    """A wait timed out."""
 
 
 class Cloud:
@@ -169,7 +169,7 @@ class Aws:
     def until(
         self, look: Callable[[], Found | None], what: str, within: timedelta | None = None
     ) -> Found:
-        """Look until there is an answer, ever less often."""
+        """Polls at growing intervals until there is a result."""
         within = self.call.timeout or within or DEFAULT_TIMEOUT
         deadline_s = time.monotonic() + within.total_seconds()
         interval = MIN_POLL_INTERVAL

@@ -36,12 +36,12 @@ def is_not_found(error: ClientError) -> bool:
 
 
 def is_in_use(error: ClientError) -> bool:
-    """Something else still stands on it; deleting it may work in a moment."""
+    """Another resource still depends on it, so a later deletion may succeed."""
     return STILL_IN_USE.search(code(error)) is not None
 
 
 def is_propagation_delay(error: ClientError) -> bool:
-    """IAM is told everywhere with a delay: a new role may not be known to the service yet."""
+    """IAM is eventually consistent: a service may not know a new role yet."""
     return NOT_YET_SEEN.search(f"{code(error)} {message(error)}") is not None
 
 

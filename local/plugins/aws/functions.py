@@ -62,7 +62,7 @@ def get_region(aws: Aws, args: Props) -> Props:
 
 
 def get_load_balancer(aws: Aws, args: Props) -> Props:
-    """The one that has all of the tags, and no second one."""
+    """Returns the load balancer that has all of the tags; there must be exactly one."""
     elb, wanted = aws.client("elbv2"), args.get("tags", {})
     found = elb.describe_load_balancers()["LoadBalancers"]
     by_arn = {item["LoadBalancerArn"]: item for item in found}

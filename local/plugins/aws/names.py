@@ -1,4 +1,4 @@
-"""Names that are the program's, made up, or only begun by the program."""
+"""Resource names that the program sets in full, sets a prefix of, or leaves to be generated."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ def name_properties(max_length: int, **more: Any) -> Schema:
 
 
 def unique_name(inputs: Props, aws: Aws, name: str = "name") -> str:
-    """The name, or one that starts with the prefix and is the resource's own."""
+    """Returns the given name, or a unique one that starts with the prefix."""
     given = inputs.get(name)
     if given is not None:
         return str(given)

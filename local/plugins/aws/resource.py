@@ -50,12 +50,12 @@ class AwsResource(Resource):
     regional: ClassVar[bool] = True
     tagged: ClassVar[bool] = True
     elsewhere: ClassVar[Collection[str]] = ()
-    """Properties that resources of other types may hold as well: told only where the program sets
-    them here, so that neither undoes the other's work."""
+    """Properties that resources of other types may also manage. They are reported only if the
+    program sets them here, so that neither undoes the other's work."""
     not_imported: ClassVar[Collection[str]] = ()
-    """Properties that say the same as others, or that AWS chooses as a rule."""
+    """Properties that duplicate others, or that AWS usually chooses."""
     frozen: ClassVar[Collection[str]] = ()
-    """Outputs that change as other resources come and go: told as they were at first."""
+    """Outputs that change as other resources come and go. They keep their initial values."""
 
     def __init_subclass__(cls, **kwargs: Any) -> None:
         super().__init_subclass__(**kwargs)
@@ -71,11 +71,11 @@ class AwsResource(Resource):
         raise NotImplementedError
 
     def note(self, aws: Aws, inputs: Props) -> Props:
-        """Outputs that can only be known before it is made; see `frozen`."""
+        """Returns the outputs that can only be read before creation; see `frozen`."""
         return {}
 
     def finish(self, aws: Aws, id_: str, inputs: Props) -> None:
-        """What creation takes besides the one call: fails without losing what is made."""
+        """Runs the steps after the create call. A failure here does not lose the resource."""
 
     def find(self, aws: Aws, id_: str, known: Props) -> Props | None:
         """The properties as AWS has them, with all `tags`; None if it is gone.
@@ -90,7 +90,7 @@ class AwsResource(Resource):
     def change(
         self, aws: Aws, id_: str, changed: Collection[str], inputs: Props, live: Props
     ) -> None:
-        """Make the `changed` properties what `inputs` say; those not there are to go."""
+        """Sets the `changed` properties to their `inputs`, and clears those that are absent."""
         raise PluginError(f"no property of it can be changed in place, not {sorted(changed)}")
 
     def put_tags(self, aws: Aws, id_: str, live: Props, tags: Mapping[str, str]) -> None:
@@ -103,7 +103,7 @@ class AwsResource(Resource):
         raise NotImplementedError
 
     def is_gone(self, aws: Aws, id_: str, known: Props) -> bool:
-        """Asked after `remove` until it is so."""
+        """This is polled after `remove` until it returns True."""
         return True
 
     def check(self, call: Call, inputs: Props, old: Props | None) -> Props:
@@ -137,7 +137,7 @@ class AwsResource(Resource):
         return Diff(changes=tuple(found), delete_before_replace=first)
 
     def effective_old_inputs(self, before: State, inputs: Props) -> Props:
-        """The old inputs, and those that the program newly writes down but that were so before."""
+        """Returns the old inputs, plus new ones that only state the existing value."""
         new = {name: value for name, value in inputs.items() if name not in before.inputs}
         seen = live_inputs(self.schema, new, before.outputs)
         return before.inputs | {name: new[name] for name in new if seen.get(name) == new[name]}
@@ -193,7 +193,7 @@ class AwsResource(Resource):
         return self.outputs(aws, found, state.outputs)
 
     def outputs(self, aws: Aws, found: Props, known: Props) -> Props:
-        """What the state keeps: what AWS tells, and what only the program knows."""
+        """Returns the state to keep: what AWS reports, and what only the program knows."""
         kept = {
             name: known[name]
             for name, property_ in self.schema.items()
@@ -234,7 +234,8 @@ class AwsResource(Resource):
         return State(id=found.get("id", id_), outputs=self.outputs(aws, found, known))
 
     def inputs_of(self, call: Call, found: State, before: State | None) -> Props:
-        """Besides what the program set, what somebody else set where the program left nothing."""
+        """Returns the program's inputs, plus values that others set where the program set
+        nothing."""
         live = found.outputs
         old = before.inputs if before else {}
         inputs = live_inputs(self.schema, old, live)
@@ -247,7 +248,7 @@ class AwsResource(Resource):
         return inputs
 
     def is_imported(self, name: str, value: object) -> bool:
-        """Whether a program has to say this, or might."""
+        """Whether a program must or might set this property."""
         if name in self.not_imported or name in self.elsewhere:
             return False
         if name == "region":
@@ -257,7 +258,7 @@ class AwsResource(Resource):
         return known.required or fixed or self.is_foreign(name, value)
 
     def is_foreign(self, name: str, value: object) -> bool:
-        """Whether somebody must have set this: AWS does not, by itself."""
+        """Whether somebody must have set this value, because AWS does not set it by itself."""
         known = self.schema[name]
         if known.read_only or known.write_only or known.computed or name in self.elsewhere:
             return False
@@ -280,7 +281,7 @@ class AwsResource(Resource):
         return told | ({"region": aws.region} if self.regional else {}) | inputs
 
     def changed_properties(self, before: State, inputs: Props, live: Props) -> set[str]:
-        """What the program wants otherwise than AWS has it, whatever the state believes."""
+        """Returns the properties in which the program differs from AWS, regardless of the state."""
         seen = live_inputs(self.schema, inputs, live)
         found = {name for name, value in inputs.items() if seen.get(name) != value}
         for name, known in self.schema.items():

@@ -166,7 +166,8 @@ class SecretVersion(AwsResource):
         )
 
     def remove(self, aws: Aws, id_: str, known: Props) -> None:
-        """A version without a stage is forgotten; the current one only goes with its secret."""
+        """A version without a stage is forgotten; the current one is only deleted with its
+        secret."""
         secret, _, version = id_.partition("|")
         for stage in known.get("versionStages", []):
             if stage != CURRENT:

@@ -47,7 +47,7 @@ class Queue(AwsResource):
     elsewhere = DOCUMENTS
 
     def check(self, call: Call, inputs: Props, old: Props | None) -> Props:
-        """The name of a FIFO queue ends so."""
+        """The name of a FIFO queue must end in .fifo."""
         checked = super().check(call, inputs, old)
         if "name" in checked and "name" not in inputs and checked.get("fifoQueue") is True:
             checked["name"] = f"{checked['name'].removesuffix('.fifo')}.fifo"
@@ -65,7 +65,7 @@ class Queue(AwsResource):
         return str(made["QueueUrl"])
 
     def attributes(self, inputs: Props, names: Collection[str]) -> dict[str, str]:
-        """Attributes are all texts; an empty one removes."""
+        """All attributes are strings; an empty one removes the attribute."""
         wanted: dict[str, Any] = {}
         for name in names:
             if name in NUMBERS:

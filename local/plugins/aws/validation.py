@@ -204,7 +204,7 @@ def validation_failures(type_: str, inputs: Props) -> Iterator[Failure]:
 def values_at(
     holder: Any, names: list[str], place: PropertyPath
 ) -> Iterator[tuple[PropertyPath, Any]]:
-    """The known values below `holder`, each item of a list for itself."""
+    """Yields the known values below `holder`, and each item of a list separately."""
     if holder is UNKNOWN or holder is None:
         return
     if isinstance(holder, list):

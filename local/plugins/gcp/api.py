@@ -38,7 +38,7 @@ class Api:
         self.guard = threading.Lock()
 
     def upload(self, path: str, content: bytes, content_type: str, **query: Any) -> dict[str, Any]:
-        """Objects have an address of their own to be sent to."""
+        """Uploads use a separate endpoint."""
         url = self.config.endpoints["storage"].replace("/storage/v1/", "/upload/storage/v1/")
         given = {"uploadType": "media", **query}
         token = self.tokens.token()
@@ -50,7 +50,7 @@ class Api:
     def request(
         self, http: str, service: str, path: str, body: Any = None, **query: Any
     ) -> dict[str, Any]:
-        """The answer; what passes by itself is tried again."""
+        """Returns the response, retrying transient failures."""
         for left in reversed(range(TRIES)):
             try:
                 return self.send(http, service, path, body, query, self.tokens.token())
@@ -97,7 +97,7 @@ class Api:
         return json.loads(answer.data) if answer.data else {}
 
     def lock(self, name: str) -> threading.Lock:
-        """For resources that several others change by reading and writing the whole."""
+        """Returns the lock for a resource that several others change by read-modify-write."""
         with self.guard:
             return self.locks.setdefault(name, threading.Lock())
 
@@ -144,7 +144,7 @@ class Gcp:
         return done
 
     def until(self, look: Callable[[], Found | None], what: str) -> Found:
-        """Look until there is an answer, ever less often."""
+        """Polls at growing intervals until there is a result."""
         within = self.call.timeout or DEFAULT_TIMEOUT
         deadline_s = time.monotonic() + within.total_seconds()
         interval = FIRST_LOOK

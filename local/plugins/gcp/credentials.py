@@ -1,4 +1,4 @@
-"""Whose access token goes with a request."""
+"""Chooses the access token that is sent with a request."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ class Tokens:
         self.held = ("", 0.0)
 
     def token(self) -> str:
-        """That of the account to impersonate, where one is set."""
+        """Returns the token of the impersonated account, if one is set."""
         if not self.config.impersonated:
             return self.own()
         with self.lock:

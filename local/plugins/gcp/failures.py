@@ -1,4 +1,4 @@
-"""Google's refusals: as one line for the user, and those that pass by themselves."""
+"""Google's errors: formats them for the user, and recognizes transient ones."""
 
 from __future__ import annotations
 

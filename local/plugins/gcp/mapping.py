@@ -18,8 +18,8 @@ Document = dict[str, Any]
 
 @dataclass(frozen=True, kw_only=True)
 class Names:
-    """`renamed` leads from the SDK's path to the API's, which begins at the same object. What only
-    the provider knows leads nowhere."""
+    """`renamed` maps the SDK's path to the API's, relative to the same object. Properties that only
+    the provider knows map to an empty path."""
 
     renamed: Mapping[str, str] = field(default_factory=dict)
     flags: frozenset[str] = frozenset()

@@ -46,11 +46,11 @@ class GcpResource(Resource):
     own: ClassVar[Collection[str]] = ()
     """Properties that only the provider knows, and those that are parts of the path."""
     acted_on: ClassVar[Collection[str]] = ()
-    """Those of `own` that `change` deals with."""
+    """The properties of `own` that `change` handles."""
     labels: ClassVar[str | None] = None
     """The property with the program's labels."""
     short: ClassVar[Collection[str]] = ()
-    """Properties of which the API tells the whole path."""
+    """Properties for which the API returns the full path."""
     own_secrets = LABELS
     not_imported: ClassVar[Collection[str]] = ()
 
@@ -69,7 +69,7 @@ class GcpResource(Resource):
         return Gcp(api=self.api, call=call, service=self.service)
 
     def placed(self, props: Props) -> Props:
-        """With the provider's project, region and zone where the program names none."""
+        """Fills in the provider's project, region and zone where the program names none."""
         config = self.api.config
         found = dict(props)
         for name in PLACES:
@@ -105,7 +105,7 @@ class GcpResource(Resource):
         return gcp.send("POST", self.address(props).rpartition("/")[0], document)
 
     def finish(self, gcp: Gcp, id_: str, props: Props) -> None:
-        """What creation takes besides, once it exists."""
+        """Runs the remaining steps of a creation, once the resource exists."""
 
     def find(self, gcp: Gcp, id_: str, known: Props) -> Document | None:
         return gcp.find(id_)
@@ -113,12 +113,12 @@ class GcpResource(Resource):
     def change(
         self, gcp: Gcp, id_: str, changed: Collection[str], inputs: Props, live: Document
     ) -> None:
-        """Make the `changed` properties what `inputs` say; those not there are to go."""
+        """Sets the `changed` properties to their `inputs`, and clears those that are absent."""
         wanted = {name: inputs.get(name) for name in changed}
         gcp.do("PATCH", id_, self.document(wanted) | self.current(live))
 
     def current(self, live: Document) -> Document:
-        """What a change must repeat, to show that it knows the present state."""
+        """Returns the fields that an update must repeat to prove that it saw the current state."""
         return {"fingerprint": live["fingerprint"]} if "fingerprint" in live else {}
 
     def remove(self, gcp: Gcp, id_: str, known: Props) -> None:
@@ -140,7 +140,7 @@ class GcpResource(Resource):
         return Diff(changes=changes, delete_before_replace=self.keeps_its_name(call, inputs))
 
     def believed(self, before: State, inputs: Props) -> Props:
-        """The old inputs, and those that the program newly writes down but that were so before."""
+        """Returns the old inputs, plus new ones that only state the existing value."""
         new = {name: value for name, value in inputs.items() if name not in before.inputs}
         seen = live_inputs(self.known, new, before.outputs)
         return before.inputs | {name: new[name] for name in new if seen.get(name) == new[name]}
@@ -182,7 +182,7 @@ class GcpResource(Resource):
         return self.outputs(state.id, found, self.placed(state.outputs))
 
     def outputs(self, id_: str, found: Document, known: Props) -> Props:
-        """What the state keeps: what Google tells, and what only the program knows."""
+        """Returns the state to keep: what Google reports, and what only the program knows."""
         told = from_api(sdk_type(self.type_name).outputs, found, self.names)
         kept = {n: v for n, v in known.items() if n in self.own or self.known[n].write_only}
         for name in PLACES:
@@ -210,7 +210,7 @@ class GcpResource(Resource):
         return State(id=id_, outputs=self.outputs(id_, found, known))
 
     def from_id(self, id_: str) -> Props:
-        """The properties that an id tells, on import."""
+        """Parses the properties out of an ID, on import."""
         parts = zip(self.path.split("/"), id_.split("/"), strict=False)
         return {name.strip("{}"): value for name, value in parts if name.startswith("{")}
 

@@ -34,7 +34,7 @@ class Rules:
     labels_of_google: Collection[str] = ()
     """Labels to which Google adds some of its own."""
     filled_in: Collection[str] = ()
-    """Fields of a field that Google sets where the program does not."""
+    """Nested fields that Google sets if the program does not."""
     secret: Collection[str] = ()
     write_only: Collection[str] = ()
     defaults: Mapping[str, Any] = field(default_factory=dict)

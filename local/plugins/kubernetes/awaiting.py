@@ -136,7 +136,7 @@ def still_there(object_: Props) -> str:
 
 
 def polls(call: Call) -> Iterator[timedelta]:
-    """The time elapsed at each look, at growing intervals, until the user interrupts."""
+    """Yields the elapsed time at each poll, at growing intervals, until the user interrupts."""
     started_s = time.monotonic()
     interval = MIN_POLL_INTERVAL
     while True:

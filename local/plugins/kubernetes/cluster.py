@@ -24,7 +24,7 @@ HAND_OVER_TRIES = 5
 
 @dataclass(frozen=True, kw_only=True)
 class Settings:
-    """Of the provider resource."""
+    """The settings of the provider resource."""
 
     namespace: str | None = None
     force: bool = False
@@ -42,7 +42,7 @@ class Cluster:
         self.client = client
         self.settings = settings
         self.given_up = False
-        """It was unreachable once, and `delete_unreachable` is on."""
+        """Whether the cluster was unreachable once while `delete_unreachable` is on."""
         self.discovery = Discovery(client)
         self.default_namespace = settings.namespace or client.access.namespace
 

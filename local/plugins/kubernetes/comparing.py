@@ -33,12 +33,12 @@ OMITTED_IF_FALSE = frozenset(
 )
 
 OWN_PREFIX = "__"
-"""Of keys that the plugin adds to the state."""
+"""The prefix of keys that the plugin adds to the state."""
 
 
 def prune_to_shape(shape: Props, live: Props, kind: ObjectKind) -> Props:
-    """The part of `live` that `shape` has fields for; what means the same keeps the form that it
-    has in `shape`."""
+    """Returns the part of `live` that `shape` has fields for. Equivalent values keep the form that
+    they have in `shape`."""
     shape = {name: value for name, value in shape.items() if not name.startswith(OWN_PREFIX)}
     found: Props = _prune(shape, live, typed=is_typed(kind), field="")
     return found

@@ -27,7 +27,7 @@ class ObjectKind:
 
 @dataclass(frozen=True, kw_only=True)
 class Endpoint:
-    """Where objects of a kind are served."""
+    """The API endpoint that serves objects of a kind."""
 
     api_version: str
     plural: str

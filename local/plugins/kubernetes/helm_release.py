@@ -78,7 +78,7 @@ class HelmRelease(Resource):
         return outputs
 
     def delete(self, call: Call, before: State) -> None:
-        """As with Helm, the namespace stays."""
+        """As with Helm, the namespace is not deleted."""
         self._remove(before.outputs[OBJECTS])
 
     def _apply(self, object_: Props) -> Props:

@@ -50,8 +50,8 @@ def _remove(object_: Any, path: list[str]) -> None:
 
 
 def _copy(object_: Any, source: Any, path: list[str]) -> None:
-    """Set the value that the source has at the path; nothing where it has none or a list is on the
-    way, whose items need not be the same."""
+    """Copies the source's value at the path. Does nothing if it has none, or if the path crosses a
+    list, whose items may differ."""
     value = _value_at(source, path)
     holder = _value_at(object_, path[:-1])
     if value is not None and isinstance(holder, dict):

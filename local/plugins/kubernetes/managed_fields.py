@@ -19,9 +19,10 @@ creates an object, which is not an apply."""
 
 
 def transfer_ownership(object_: Props, manager: str) -> list[Mapping[str, Any]] | None:
-    """The entries with all that such managers own under `manager`; None where they own nothing.
+    """Returns the entries with client-side managers' fields moved to `manager`, or None if they own
+    nothing.
 
-    Shared instead, a field that leaves the program would stay in the object.
+    If ownership were shared instead, a field removed from the program would stay in the object.
     """
     entries = [entry for entry in _entries(object_) if "subresource" not in entry]
     theirs = [entry for entry in entries if is_client_side(entry)]

@@ -67,8 +67,8 @@ PREREQUISITES_TIMEOUT = timedelta(seconds=15)
 """How long a missing kind or namespace may take to appear, as with the official plugin."""
 
 NOT_TO_BE_HAD = frozenset({403, 404})
-"""Answers to a dry run that leave it to the inputs, as with the official plugin: who may not write
-may not try it either, and a namespace may be still to be made."""
+"""After these responses to a dry run, the preview uses the inputs, like the official plugin. A
+caller that may not write may not dry-run either, and a namespace may not exist yet."""
 
 ALREADY_EXISTS = "AlreadyExists"
 
@@ -94,7 +94,7 @@ class ClusterObject(Resource):
 
     def __init__(self, cluster: Callable[[], Cluster]) -> None:
         self._cluster = cluster
-        """Reaching it must wait until it is needed: a check or a diff needs none."""
+        """The connection is opened lazily, because a check or a diff needs none."""
 
     def secret_properties(self, type_: str) -> Collection[str]:
         kind = kind_of_type(type_)
@@ -113,7 +113,7 @@ class ClusterObject(Resource):
         return inputs
 
     def diff(self, call: Call, before: State, inputs: Props) -> Diff:
-        """Between the program and the object as the server last answered it."""
+        """Compares the program with the object as the server last returned it."""
         cluster, kind = self._cluster(), kind_of_type(call.type)
         recorded, live = normalize(inputs_of(before), kind), live_of(before)
         name = ObjectName.of_id(before.id)
@@ -127,7 +127,7 @@ class ClusterObject(Resource):
         return Diff(changes=tuple(found), delete_before_replace=delete_first(old, new))
 
     def plan(self, call: Call, inputs: Props, before: State | None) -> Props:
-        """What the API server would make of it; as far as it is known where it cannot say."""
+        """Returns the result of a dry run, or the known outputs if the API server cannot do one."""
         if contains_unknown(inputs):
             return unknown_outputs(inputs, before)
         cluster = self._cluster()
@@ -218,7 +218,8 @@ class ClusterObject(Resource):
     def _apply_object(
         self, call: Call, cluster: Cluster, inputs: Props, before: State, *, dry_run: bool = False
     ) -> Answer:
-        """Over the object that exists, with what the program leaves to others as it is there."""
+        """Applies the inputs to the existing object; fields that the program ignores are left as
+        they are."""
         manager = field_manager(call.urn, before.outputs)
         live = cluster.get(kind_of_type(call.type), ObjectName.of_id(before.id))
         if call.ignore_changes:

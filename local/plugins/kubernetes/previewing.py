@@ -13,11 +13,12 @@ ALLOCATED_FIELDS = {
     ("v1", "PersistentVolumeClaim"): ("volumeName",),
     ("v1", "Pod"): ("nodeName",),
 }
-"""Fields of the spec that a dry run fills in otherwise than the true run will."""
+"""Fields of the spec that a dry run fills in differently from the real run."""
 
 
 def unknown_outputs(inputs: Props, before: State | None) -> Props:
-    """Without asking the API server: the inputs, over what the object was before."""
+    """Predicts the outputs without the API server, by merging the inputs over the previous
+    object."""
     if before is None:
         return _outputs_after_create(inputs, inputs)
     merged: Props = _deep_merge(before.outputs, inputs)
@@ -25,8 +26,9 @@ def unknown_outputs(inputs: Props, before: State | None) -> Props:
 
 
 def expected_outputs(inputs: Props, answer: Props, before: State | None) -> Props:
-    """From the API server's dry run. Like the official plugin, this reports its placeholder for a
-    cluster IP and its empty status as known, although the update gets other values."""
+    """Returns the outputs from the API server's dry run. Like the official plugin, this reports its
+    placeholder for a cluster IP and its empty status as known, although the update gets other
+    values."""
     metadata = {k: v for k, v in answer["metadata"].items() if k != "managedFields"}
     metadata["name"] = inputs["metadata"]["name"]
     answer = answer | {"metadata": metadata}

@@ -17,7 +17,7 @@ OWN_KEYS = frozenset({INPUTS_KEY, INITIAL_VERSION_KEY, FIELD_MANAGER_KEY})
 
 
 def outputs_of(object_: Props, inputs: Props, manager: Any, first: Props | None = None) -> Props:
-    """`first` is what was recorded before: the object's first version stays in it."""
+    """`first` is the previous record, from which the object's initial API version is kept."""
     metadata = {k: v for k, v in object_["metadata"].items() if k != "managedFields"}
     version = (first or {}).get(INITIAL_VERSION_KEY) or object_.get("apiVersion", "")
     live: Props = with_underscores(object_ | {"metadata": metadata})
@@ -37,7 +37,7 @@ def live_of(before: State) -> Props:
 
 
 def inputs_of(before: State) -> Props:
-    """The program's inputs of then. Earlier versions of this plugin did not repeat them among the
-    outputs: the engine's own record of them serves as well."""
+    """Returns the recorded inputs. Earlier versions of this plugin did not repeat them among the
+    outputs, so the engine's own record is the fallback."""
     found: Props = with_dashes(before.outputs.get(INPUTS_KEY) or before.inputs)
     return found

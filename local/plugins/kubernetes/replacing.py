@@ -26,7 +26,7 @@ SPEC: Mapping[tuple[str, str], Fields] = {
     ("v1", "ResourceQuota"): frozenset({"scopes"}),
     ("v1", "Service"): frozenset({"clusterIP"}),
 }
-"""Fields of the spec whose change makes a new object."""
+"""Fields of the spec whose change replaces the object."""
 
 POD_MUTABLE = frozenset({"activeDeadlineSeconds", "tolerations"})
 
@@ -36,7 +36,7 @@ TOP: Mapping[tuple[str, str], Fields] = {
     ("storage.k8s.io/v1", "StorageClass"): frozenset({"parameters", "provisioner"}),
     ("v1", "Secret"): frozenset({"type"}),
 }
-"""The same beside the spec."""
+"""Top-level fields whose change replaces the object."""
 
 VALUES = {"ConfigMap": ("data", "binaryData"), "Secret": ("data", "stringData", "type")}
 

@@ -23,7 +23,7 @@ def proposed(type_: ValueType, prior: Any, config: Any) -> Any:
     if type_.kind == "list":
         earlier = dict(enumerate(prior))
         return [proposed(type_.item, earlier.get(n), item) for n, item in enumerate(config)]
-    # The items of a set have no place: an item stays if the configuration would not change it.
+    # Items of a set have no position: an item stays if the configuration would not change it.
     return [
         next((old for old in prior if proposed(type_.item, old, item) == old), item)
         for item in config

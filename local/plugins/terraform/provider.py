@@ -35,7 +35,7 @@ TERRAFORM_VERSION = "1.11.0"
 
 class BridgedProvider(Provider):
     prefix: str
-    """Of the Terraform provider's types."""
+    """The prefix of the Terraform provider's types."""
     defaults: Props
     """Settings that the official plugin gives the provider."""
 

@@ -102,11 +102,12 @@ class BridgedResource(Resource):
         return self._state(found, before.inputs if before else {})
 
     def inputs_of(self, call: Call, found: State, before: State | None) -> Props:
-        """On import, all that is set and that a program could set."""
+        """On import, returns every property that is set and that a program could set."""
         return found.inputs or without_empty(properties(self.sdk.inputs, recorded(found)[0]))
 
     def secret_properties(self, type_: str) -> list[str]:
-        """Those that the provider marks, and its record, which holds them again."""
+        """Returns the properties that the provider marks as secret, and its record, which repeats
+        them."""
         return list(self.own_secrets)
 
     def delete(self, call: Call, before: State) -> None:

@@ -61,7 +61,7 @@ def block_type(block: Any) -> ValueType:
 
 
 def attribute_type(written: Any) -> ValueType:
-    """From a type such as `"string"` or `["list", "string"]`."""
+    """Parses a type such as `"string"` or `["list", "string"]`."""
     if isinstance(written, str):
         return ValueType(kind=written)
     kind, inner, *_ = written

@@ -17,7 +17,7 @@ PLURALS = (("", ""), ("s", ""), ("es", ""), ("ies", "y"))
 
 
 def packed(value: Any) -> dict[str, bytes]:
-    """As a field of a request."""
+    """Encodes the value as a field of a request."""
     return {"msgpack": msgpack.packb(value, default=lambda _: msgpack.ExtType(0, b"\0"))}
 
 

@@ -1,1 +1,1 @@
-"""What each call needs: actions, the resources they are asked on, and the keys of conditions."""
+"""The permissions that each call needs: actions, resources and condition keys."""

@@ -1,4 +1,4 @@
-"""EC2: what is made, what must be there already, and the tags of both."""
+"""Permissions for EC2 calls: the created resource, the existing ones, and the tags of both."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ KINDS = {
     "vpce": "vpc-endpoint",
     "vpce-svc": "vpc-endpoint-service",
 }
-"""The prefix of an id, and how ARNs name its kind."""
+"""Maps the prefix of an ID to its resource type in ARNs."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -47,7 +47,7 @@ class Needs:
 
 
 def needs(text: str) -> Needs:
-    """ "subnet from vpc": what is made, and the kinds of which AWS checks each one named."""
+    """Parses "subnet from vpc": the kind that is created, then the kinds that AWS also checks."""
     made, _, checked = text.partition("from")
     return Needs(makes=made.strip(), checks=frozenset(checked.split()))
 
@@ -112,7 +112,7 @@ CHANGES = {
     "TerminateInstances": needs("from instance"),
 }
 UNCHECKED = frozenset({"IpPermissions", "LaunchTemplateData", "PeerVpcId", "TagSpecifications"})
-"""Parameters with ids that are asked for when they are used, or by their own account."""
+"""The IDs in these parameters are authorized when they are used, or by their own account."""
 FLOW_LOGS = "vpc-flow-logs.amazonaws.com"
 AWS_ZONE = "arn:aws:route53:::hostedzone/*"
 """Names of AWS's services are answered inside a VPC by a private zone that AWS owns."""
@@ -176,7 +176,7 @@ def tag_asks(call: Call, facts: Facts, action: str) -> Iterator[Ask]:
 
 
 def dependent_asks(call: Call, facts: Facts) -> Iterator[Ask]:
-    """Rights that AWS asks of the same caller on the way of the call."""
+    """Yields the further permissions that AWS requires of the caller during the call."""
     if call.operation == "CreateFlowLogs":
         role = call.params.get("DeliverLogsPermissionArn")
         if role:
@@ -194,7 +194,7 @@ def dependent_asks(call: Call, facts: Facts) -> Iterator[Ask]:
 
 
 def ids(call: Call, facts: Facts) -> set[str]:
-    """Every id that the call names outside its tags, and what associations stand for."""
+    """Returns every ID that the call names outside its tags, and the IDs behind associations."""
     found: set[str] = set()
 
     def walk(value: object) -> None:

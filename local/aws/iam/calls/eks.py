@@ -1,4 +1,4 @@
-"""EKS: its parts are named by their cluster and themselves, and many calls hand a role over."""
+"""Permissions for EKS calls. ARNs include the cluster's name, and many calls pass a role."""
 
 from __future__ import annotations
 
@@ -96,13 +96,13 @@ def creation(call: Call, facts: Facts, action: str) -> Iterator[Ask]:
     for encryption in call.params.get("encryptionConfig") or ():
         key = encryption["provider"]["keyArn"]
         for right in ("kms:DescribeKey", "kms:CreateGrant"):
-            # kms:GrantIsForAWSResource does not come with it:
+            # The request does not carry kms:GrantIsForAWSResource:
             # https://docs.aws.amazon.com/eks/latest/userguide/security-k8s.html
             yield Ask(action=right, resource=key, context=tag_context(facts, key))
 
 
 def new_arn_suffix(call: Call) -> str:
-    """The last part of the ARN of what is made; AWS chooses its id."""
+    """Returns the last part of the new resource's ARN, with * for the ID that AWS chooses."""
     for name in ("nodegroupName", "addonName"):
         if name in call.params:
             return f"{call.params[name]}/*"
@@ -154,7 +154,7 @@ def existing_arn(call: Call, facts: Facts, action: str) -> str:
 
 
 def child_arn(call: Call, facts: Facts, kind: str, cluster: str, name: str) -> str:
-    """Of what is not there, the id is unknown."""
+    """Uses a placeholder ID if the resource does not exist."""
     found = facts.eks_arn(kind, cluster, name)
     if found:
         return found

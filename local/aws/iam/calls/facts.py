@@ -1,4 +1,4 @@
-"""What a decision needs to know of things that exist already."""
+"""Facts about existing resources that an authorization decision needs."""
 
 from __future__ import annotations
 
@@ -10,7 +10,6 @@ Tags = Mapping[str, str]
 
 
 def names(text: str) -> frozenset[str]:
-    """A set of names as a table writes it, with blanks between them."""
     return frozenset(text.split())
 
 
@@ -22,7 +21,7 @@ class RoleFacts:
 
 
 class Facts(Protocol):
-    """Of one account and region."""
+    """Looks up facts about the resources of one account and region."""
 
     def tags(self, arn: str) -> Tags: ...
 
@@ -36,15 +35,15 @@ class Facts(Protocol):
     def aliased_key(self, alias: str) -> str | None: ...
 
     def ec2_ids(self, id_: str) -> tuple[str, ...]:
-        """What an association, or the rule of a group, belongs to."""
+        """Returns the IDs of the resources that an association or a group's rule belongs to."""
 
     def template_id(self, name: str) -> str | None: ...
 
     def template_data(self, id_: str) -> Mapping[str, Any]:
-        """What the newest version of a launch template says."""
+        """Returns the data of the newest version of a launch template."""
 
     def group_subnets(self, cluster: str, group: str) -> tuple[str, ...]:
-        """Where the machines of a node group are started."""
+        """Returns the subnets in which the machines of a node group are started."""
 
     def eks_arn(self, kind: str, cluster: str, name: str) -> str | None: ...
 
@@ -57,7 +56,7 @@ Context = dict[str, Any]
 
 
 def resource_tags(tags: Tags, *prefixes: str) -> Context:
-    """Tags of what is there, under the global key and the service's own."""
+    """Returns an existing resource's tags under the global and the service's condition keys."""
     return {
         f"{prefix}:ResourceTag/{key}": value
         for prefix in ("aws", *prefixes)
@@ -66,7 +65,6 @@ def resource_tags(tags: Tags, *prefixes: str) -> Context:
 
 
 def request_tags(tags: Tags) -> Context:
-    """Tags that the call brings."""
     if not tags:
         return {}
     given: Context = {f"aws:RequestTag/{key}": value for key, value in tags.items()}

@@ -1,4 +1,4 @@
-"""KMS: an alias is asked for beside its key."""
+"""Permissions for KMS calls. An alias is authorized in addition to its key."""
 
 from __future__ import annotations
 

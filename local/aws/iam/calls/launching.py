@@ -1,5 +1,5 @@
-"""Starting machines by a launch template: EKS tries whether the caller of a node group may, with
-all that the template names and the tags that it gives."""
+"""Permissions to launch instances from a launch template. EKS checks that the creator of a node
+group has them, for every resource and tag that the template names."""
 
 from __future__ import annotations
 

@@ -1,5 +1,5 @@
-"""Rights about roles, asked beside the call that needs them: to hand one to a service, and to make
-the one that a service has in each account."""
+"""Role permissions that a call also needs: to pass a role to a service, and to create a
+service-linked role."""
 
 from __future__ import annotations
 
@@ -18,7 +18,8 @@ def pass_role(role_arn: str, service: str, associated: Iterable[str] = ()) -> As
 
 
 def service_linked_role(service: str, call: Call, facts: Facts) -> Iterator[Ask]:
-    """AWS makes it with the caller's rights, the first time that an account uses the service."""
+    """AWS creates the role with the caller's permissions the first time that an account uses the
+    service."""
     if not facts.has_service_linked_role(service):
         yield Ask(
             action="iam:CreateServiceLinkedRole",

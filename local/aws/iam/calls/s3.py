@@ -106,7 +106,7 @@ def object_action(call: Call) -> str:
 
 
 def creation(call: Call, arn: str, context: Context) -> Iterator[Ask]:
-    """What a new bucket is given by its first call."""
+    """Yields the permissions for the settings that CreateBucket applies."""
     lock = call.params.get("ObjectLockEnabledForBucket")
     wanted = {
         "s3:PutBucketObjectLockConfiguration": lock,

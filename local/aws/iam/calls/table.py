@@ -1,4 +1,4 @@
-"""Which module knows the calls of which service, and what every request carries."""
+"""Maps each service to the module that knows its calls, and adds the context of every request."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ Reader = Callable[[Call, Facts], Iterator[Ask]]
 
 
 class UnknownCallError(Exception):
-    """A call of which it is not known what it needs: to let it pass would prove nothing."""
+    """The call's required permissions are unknown, so allowing it would prove nothing."""
 
 
 def wildcard_asks(call: Call, facts: Facts) -> Iterator[Ask]:
@@ -23,7 +23,7 @@ def wildcard_asks(call: Call, facts: Facts) -> Iterator[Ask]:
 
 
 def security_tokens(call: Call, facts: Facts) -> Iterator[Ask]:
-    """Who one is, one may always ask."""
+    """Only assuming a role needs a permission; anyone may ask for their own identity."""
     if call.operation.startswith("AssumeRole"):
         tagged = call.params.get("Tags") or call.transitive_tags
         tags = ["sts:TagSession"] if tagged else []
@@ -36,7 +36,8 @@ def security_tokens(call: Call, facts: Facts) -> Iterator[Ask]:
 
 
 def load_balancers(call: Call, facts: Facts) -> Iterator[Ask]:
-    """The cluster makes and changes them; everybody else looks."""
+    """Only Describe calls are known, because only the cluster creates and changes load
+    balancers."""
     if not call.operation.startswith("Describe"):
         raise LookupError(call.operation)
     yield Ask(action=f"elasticloadbalancing:{call.operation}", resource="*")
@@ -56,11 +57,11 @@ READERS: Mapping[str, Reader] = {
     "sts": security_tokens,
 }
 GLOBAL = frozenset({"iam", "route53"})
-"""Their requests go to us-east-1 wherever the caller is."""
+"""Requests to these services go to us-east-1 wherever the caller is."""
 
 
 def asks(call: Call, facts: Facts, caller: Context) -> list[Ask]:
-    """All that must be allowed for the call to be."""
+    """Returns every permission that the call requires."""
     reader = READERS.get(call.service)
     if reader is None:
         raise UnknownCallError(f"{call.service}:{call.operation}")
@@ -82,7 +83,7 @@ def asks(call: Call, facts: Facts, caller: Context) -> list[Ask]:
 
 
 def without_unsupported_keys(ask: Ask) -> Ask:
-    """Without the resource and the condition keys that AWS does not look at for this action: a
+    """Drops the resource and the condition keys that AWS does not evaluate for this action: a
     statement that names them does not apply."""
     action = authorization.action(ask.action)
     if action is None:

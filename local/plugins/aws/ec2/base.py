@@ -16,7 +16,7 @@ Document = dict[str, Any]
 class Ec2Resource(AwsResource):
     service = "ec2"
     kind: ClassVar[str] = ""
-    """As in tag specifications: `subnet`."""
+    """The resource type in tag specifications, such as `subnet`."""
 
     def tag_specifications(self, inputs: Props) -> dict[str, Any]:
         found = specification(self.kind, inputs.get("tags"))

@@ -118,7 +118,7 @@ def regions_of(found: Document) -> list[str]:
 
 
 class VpcEndpointConnectionAccepter(Ec2Resource):
-    """Its consumer's endpoint belongs to somebody else, and is rejected when this goes."""
+    """The consumer's endpoint belongs to somebody else; deleting this resource rejects it."""
 
     tagged = False
     properties: ClassVar[Schema] = {
@@ -160,7 +160,7 @@ class VpcEndpointConnectionAccepter(Ec2Resource):
 
 
 class PrivateDnsVerification(Ec2Resource):
-    """Nothing is left of it to take back."""
+    """Deleting this resource has nothing to undo."""
 
     tagged = False
     properties: ClassVar[Schema] = {

@@ -85,7 +85,7 @@ class SecurityGroupRule(Ec2Resource):
         return told | self.single_rule(aws, group, direction, found)
 
     def single_rule(self, aws: Aws, group: str, direction: str, found: list[Rule]) -> Props:
-        """AWS numbers single sources: a resource of one has its number."""
+        """AWS has one rule ID per source, so only a resource with a single source gets one."""
         if len(found) != 1:
             return {}
         rules = aws.client("ec2").describe_security_group_rules(Filters=filters(group_id=group))
@@ -133,7 +133,7 @@ def from_import_id(id_: str) -> Props:
 
 
 def same_place(one: Rule, other: Rule) -> bool:
-    """The same but for the description."""
+    """Returns whether the rules are equal except for their descriptions."""
 
     def place(rule: Rule) -> tuple[object, ...]:
         return rule.protocol, rule.from_port, rule.to_port, rule.kind, rule.peer

@@ -115,7 +115,7 @@ def set_entries(aws: Aws, id_: str, wanted: Iterable[Props], *, egress: bool) ->
 
 
 def set_subnets(aws: Aws, id_: str, wanted: list[str], left_to: str | None) -> None:
-    """Take the subnets over; those no longer wanted go to the VPC's default."""
+    """Associates the subnets; those no longer wanted return to the VPC's default ACL."""
     ec2 = aws.client("ec2")
     have = {a["SubnetId"]: a for a in acl(aws, id_).get("Associations", [])}
     for subnet in set(wanted) - have.keys():
@@ -212,4 +212,4 @@ class DefaultNetworkAcl(Ec2Resource):
             set_subnets(aws, id_, inputs["subnetIds"], None)
 
     def remove(self, aws: Aws, id_: str, known: Props) -> None:
-        """It goes with its VPC."""
+        """The default ACL is deleted with its VPC."""

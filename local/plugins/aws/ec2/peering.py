@@ -194,4 +194,4 @@ class PeeringConnectionOptions(Ec2Resource):
         set_options(aws, id_, changed, inputs)
 
     def remove(self, aws: Aws, id_: str, known: Props) -> None:
-        """The options go with the connection."""
+        """The options are deleted with the connection."""

@@ -57,7 +57,7 @@ def route_props(route: Document, names: Mapping[str, str]) -> Props:
 
 
 def is_made(route: Document) -> bool:
-    """Not the VPC's own route, nor one of a gateway endpoint or of a virtual private gateway."""
+    """Excludes the VPC's own route and those of gateway endpoints and virtual private gateways."""
     return (
         route.get("GatewayId") != "local"
         and route.get("Origin", "CreateRoute") == "CreateRoute"

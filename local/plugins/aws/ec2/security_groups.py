@@ -78,7 +78,7 @@ class SecurityGroup(Ec2Resource):
         return str(made["GroupId"])
 
     def finish(self, aws: Aws, id_: str, inputs: Props) -> None:
-        """A new group lets everything out: that goes, as Terraform has always done."""
+        """Removes a new group's default rule that allows all egress, as Terraform does."""
         for direction in DIRECTIONS:
             set_rules(aws, id_, direction, inputs.get(direction, []))
 
@@ -141,4 +141,4 @@ class DefaultSecurityGroup(Ec2Resource):
                 set_rules(aws, id_, direction, inputs.get(direction, []))
 
     def remove(self, aws: Aws, id_: str, known: Props) -> None:
-        """It goes with its VPC."""
+        """The default group is deleted with its VPC."""

@@ -54,7 +54,8 @@ class Subnet(Ec2Resource):
         )
 
     def finish(self, aws: Aws, id_: str, inputs: Props) -> None:
-        """AWS has all of these off, and host names by address, at first."""
+        """In a new subnet, all these attributes are off and host names are based on IP
+        addresses."""
         self.change(aws, id_, [n for n in ATTRIBUTES if inputs.get(n)], inputs, {})
 
     def find(self, aws: Aws, id_: str, known: Props) -> Props | None:
@@ -88,7 +89,7 @@ class Subnet(Ec2Resource):
     def change(
         self, aws: Aws, id_: str, changed: Collection[str], inputs: Props, live: Props
     ) -> None:
-        """One attribute at a time, as AWS wants it."""
+        """Changes one attribute per call, as AWS requires."""
         for name, attribute in ATTRIBUTES.items():
             if name not in changed:
                 continue

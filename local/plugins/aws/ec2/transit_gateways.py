@@ -142,7 +142,7 @@ class VpcAttachmentAccepter(Ec2Resource):
         return attachment_props(found) | {"transitGatewayAttachmentId": id_}
 
     def remove(self, aws: Aws, id_: str, known: Props) -> None:
-        """The owner throws the attachment out; whoever made it finds it gone."""
+        """The owner deletes the attachment, so its creator finds it gone."""
         aws.client("ec2").delete_transit_gateway_vpc_attachment(TransitGatewayAttachmentId=id_)
 
     def is_gone(self, aws: Aws, id_: str, known: Props) -> bool:

@@ -47,7 +47,7 @@ class Vpc(Ec2Resource):
         self.switch(aws, id_, pick(inputs, SWITCHES))
 
     def switch(self, aws: Aws, id_: str, switches: Props) -> None:
-        """One at a time, as AWS wants it; host names need the support first."""
+        """Sets one attribute per call, as AWS requires; DNS host names need DNS support first."""
         for name in SWITCHES:
             if name in switches:
                 wanted = {pascal(name): {"Value": switches[name]}}

@@ -1,4 +1,4 @@
-"""Who may use a cluster, and which roles its pods have."""
+"""Resources for access to a cluster and for the roles of its pods."""
 
 from __future__ import annotations
 

@@ -98,7 +98,7 @@ class Addon(EksResource):
     def change(
         self, aws: Aws, id_: str, changed: Collection[str], inputs: Props, live: Props
     ) -> None:
-        """AWS takes a role that is left out for one to be removed, so it is always told."""
+        """Always sends the role, because AWS removes one that is omitted."""
         eks, where = aws.client("eks"), addon_key(id_)
         given = pick(
             inputs, [n for n in INPUT_PROPERTIES if n in changed or n == "serviceAccountRoleArn"]

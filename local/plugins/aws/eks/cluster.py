@@ -141,7 +141,7 @@ class Cluster(EksResource):
     def change(
         self, aws: Aws, id_: str, changed: Collection[str], inputs: Props, live: Props
     ) -> None:
-        """One subject per call, each waited for, as AWS wants it."""
+        """Makes one update per subject and waits for each, as AWS requires."""
         eks = aws.client("eks")
         if "version" in changed:
             force = {"force": True} if inputs.get("forceUpdateVersion") else {}
@@ -196,7 +196,7 @@ FIELDS_AS_THEY_ARE = (
 
 
 def vpc_changes(wanted: Props, live: Props) -> list[dict[str, Any]]:
-    """The endpoint's switches and the network's places are two subjects."""
+    """Endpoint access, and subnets with security groups, need separate updates."""
     found = []
     for names in (ENDPOINT, ("subnetIds", "securityGroupIds")):
         part = {name: wanted[name] for name in names if name in wanted}

@@ -152,7 +152,7 @@ def node_group_key(id_: str) -> dict[str, str]:
 
 
 def template(given: Props) -> Props:
-    """By id or by name, not both."""
+    """Refers to the template by ID or by name, not both."""
     names = ("id", "version") if given.get("id") else ("name", "version")
     return {name: given[name] for name in names}
 

@@ -16,7 +16,7 @@ class IamResource(AwsResource):
     service = "iam"
     regional = False
     noun: ClassVar[str] = ""
-    """As in the names of calls: `role` in tag_role."""
+    """The noun in the names of calls, such as `role` in tag_role."""
     tag_key: ClassVar[str] = ""
     """The parameter that says what to tag."""
 

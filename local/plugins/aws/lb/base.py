@@ -45,7 +45,7 @@ def as_attribute(value: Any) -> str:
 
 
 def read_attributes(found: list[dict[str, str]], names: Mapping[str, str]) -> Props:
-    """Attributes that this kind of resource has; numbers and switches as such."""
+    """Returns the attributes of this kind of resource, with numbers and booleans parsed."""
     values = {item["Key"]: item["Value"] for item in found}
     return {name: plain(values[key]) for name, key in names.items() if key in values}
 

@@ -32,7 +32,7 @@ HOSTED_ZONES = {
 
 
 class Bucket(AwsResource):
-    """Settings have types of their own: those that AWS once took with the bucket are not here."""
+    """Settings have their own resource types, so the legacy inline ones are not supported."""
 
     service = "s3"
     properties: ClassVar[Schema] = {
@@ -106,7 +106,7 @@ class Bucket(AwsResource):
     def change(
         self, aws: Aws, id_: str, changed: Collection[str], inputs: Props, live: Props
     ) -> None:
-        """All else has types of its own."""
+        """All other settings have their own resource types."""
 
     def remove(self, aws: Aws, id_: str, known: Props) -> None:
         if known.get("forceDestroy"):
@@ -124,7 +124,7 @@ def bucket_tags(aws: Aws, bucket: str) -> dict[str, str]:
 
 
 def empty_bucket(aws: Aws, bucket: str) -> None:
-    """Its first page again and again: the emulator loses its place among thousands of versions."""
+    """Lists the first page repeatedly: the emulator loses its place among thousands of versions."""
     s3 = aws.client("s3")
     while found := versions_in(s3.list_object_versions(Bucket=bucket)):
         for start in range(0, len(found), MAX_KEYS):

@@ -1,4 +1,4 @@
-"""When a bucket's objects expire or move to cheaper storage."""
+"""Lifecycle rules, which expire a bucket's objects or move them to cheaper storage."""
 
 from __future__ import annotations
 
@@ -74,7 +74,7 @@ class BucketLifecycleConfiguration(BucketSetting):
 
 
 def api_rule(rule: Props) -> Props:
-    """A rule says what it is for: everything, if the program does not."""
+    """A rule needs a filter, so one that matches everything is added if the program sets none."""
     if "prefix" in rule:
         return rule
     wanted = dict(rule.get("filter") or {"prefix": ""})

@@ -66,7 +66,7 @@ class NetworkPeering(GcpResource):
             gcp.do("PATCH", f"{self.network(id_, inputs)}/updatePeering", body)
 
     def remove(self, gcp: Gcp, id_: str, known: Props) -> None:
-        """A peering that is gone is no error, though Google answers 400."""
+        """A peering that is gone is not an error, though Google answers 400."""
         if self.find(gcp, id_, known) is not None:
             with self.api.lock("peerings"):
                 network = self.network(id_, known)

@@ -29,7 +29,7 @@ class Firewall(GcpResource):
     )
 
     def document(self, props: Props) -> Document:
-        """The SDK says how to log, where the API also says whether."""
+        """The API also needs `enable`, which the SDK implies by the presence of the settings."""
         document = super().document(props)
         if "logConfig" in document:
             log = document["logConfig"]

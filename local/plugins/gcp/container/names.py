@@ -1,4 +1,4 @@
-"""Where GKE's API holds what the SDK names otherwise."""
+"""Maps the SDK's property names to their paths in GKE's API, where they differ."""
 
 from __future__ import annotations
 

@@ -14,7 +14,7 @@ from clickhouse_byoc.local.plugins.gcp.schemas import Rules
 from clickhouse_byoc.local.plugins.provider import AutoName, Props
 
 WRAPPED = {"labels": "labels", "resourceLabels": "labels", "tags": "tags", "taints": "taints"}
-"""Fields of a node's configuration that an update holds in a message."""
+"""Fields of a node's configuration that an update wraps in a message."""
 
 
 class NodePool(GcpResource):
@@ -58,7 +58,8 @@ class NodePool(GcpResource):
         return told
 
     def find(self, gcp: Gcp, id_: str, known: Props) -> Document | None:
-        """The pool, with the size of its instance groups: GKE itself only tells the first one."""
+        """Returns the pool with the size of its instance groups; GKE only reports the initial
+        size."""
         found = gcp.find(id_)
         if found is None:
             return None
