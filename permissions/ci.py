@@ -31,7 +31,8 @@ class Jobs:
 
     @property
     def github_prefix(self) -> str:
-        """Only one form is trusted, because somebody else can get a name that was given up."""
+        """Only one subject format is trusted, because somebody else can get a name that was given
+        up."""
         if self.ids is None:
             return f"repo:{self.repository}"
         owner, _, name = self.repository.partition("/")

@@ -35,7 +35,7 @@ CARRIES_TAG = equals(f"aws:ResourceTag/{PROVENANCE_TAG}", "true")
 """The resource has our tag."""
 
 WITHOUT_TAG = absent(f"aws:ResourceTag/{PROVENANCE_TAG}")
-"""For resources that AWS creates together with others, without tags."""
+"""Matches resources that AWS creates together with others, without tags."""
 
 KEEPS_TAG = Condition(
     operator="ForAllValues:StringNotEquals", key="aws:TagKeys", values=(PROVENANCE_TAG,)

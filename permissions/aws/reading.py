@@ -66,7 +66,8 @@ instead, each of which is a separate resource."""
 
 
 def is_read_only(row: Grant) -> bool:
-    """Only for the deployment; the preflight alone reads other resources in the account."""
+    """Accepts only reads of the deployment; the preflight alone reads other resources in the
+    account."""
     reads = row.action.partition(":")[2].startswith(READING_VERBS)
     return reads and row.action not in NAMES and row not in PREFLIGHT
 

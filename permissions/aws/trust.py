@@ -91,7 +91,7 @@ def chained_trust(scope: Scope, *suffixes: str) -> Document:
 
 
 def guarded_chained_trust(scope: Scope, suffix: str, external_id: str) -> Document:
-    """The same, with an external ID."""
+    """Trusts another role of this deployment, but only with the external ID."""
     role = {"ArnEquals": {"aws:PrincipalArn": scope.role_arn(suffix)}}
     return _guarded_trust(f"arn:{scope.partition}:iam::{scope.account}:root", role, external_id)
 

@@ -18,12 +18,13 @@ WRITABLE_PATHS = {PREVIEW: ".pulumi/locks/", APPLY: ".pulumi/"}
 class Pipelines(Jobs):
     state_container: str
     secrets_key: str | None = None
-    """Both are resource IDs."""
+    """`state_container` and `secrets_key` are resource IDs."""
 
 
 def subjects(jobs: Jobs) -> dict[str, tuple[str, ...]]:
-    """By identity. Azure compares a subject as a whole, and GitLab's default one names the branch
-    of a merge request. So the project must put `ref_protected` in place of `ref`."""
+    """Returns the subjects by identity. Azure compares a subject as a whole, and GitLab's default
+    one names the branch of a merge request. So the project must put `ref_protected` in place of
+    `ref`."""
     if jobs.system is CiSystem.GITLAB:
         protected = f"project_path:{jobs.repository}:ref_type:branch:ref_protected"
         return {

@@ -7,14 +7,14 @@ from clickhouse_byoc.permissions.azure.deployment import BLOBS
 VERSION = "2.0"
 ASSIGNMENTS = "Microsoft.Authorization/roleAssignments"
 SOURCES = {f"{ASSIGNMENTS}/write": "@Request", f"{ASSIGNMENTS}/delete": "@Resource"}
-"""Where each action finds the attributes of the assignment."""
+"""Maps each action to the source of the assignment's attributes."""
 OWN_PRINCIPALS = "OWN_PRINCIPALS"
 """Stands for the object IDs of the operator's identities, which Azure chooses."""
 
 
 def delegation(roles: Iterable[str]) -> str:
-    """Only these roles are assigned and removed, and only for service principals other than the
-    operator's own."""
+    """Allows assigning and removing only these roles, and only for service principals other than
+    the operator's own."""
     tests = (
         ("RoleDefinitionId", f"ForAnyOfAnyValues:GuidEquals {{{', '.join(sorted(roles))}}}"),
         ("PrincipalType", "ForAnyOfAnyValues:StringEqualsIgnoreCase {'ServicePrincipal'}"),

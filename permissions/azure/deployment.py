@@ -32,14 +32,15 @@ class Place(StrEnum):
     REGISTRY = "registry"
     DNS_ZONE = "dns-zone"
     STORAGE_KEYS = "storage-keys"
-    """Those of accounts and of disks."""
+    """The keys of storage accounts and disks."""
     TDE_KEY = "tde-key"
     DATA = "data"
     BACKUP = "backup"
     MONITORING = "monitoring"
     """These three are containers."""
     SERVER_ACCOUNTS = "accounts"
-    """Those of data and backups. Signatures for their containers need a key of the account."""
+    """The storage accounts of data and backups. Signatures for their containers need a key of the
+    account."""
 
 
 ALWAYS_OUTSIDE = frozenset({Place.REGISTRY, Place.DNS_ZONE})
@@ -60,12 +61,13 @@ class DeploymentIdentity:
     purpose: str
     grants: tuple[Grant, ...]
     used_by: tuple[KubernetesAccount, ...] = ()
-    """Empty if Azure's own services use it."""
+    """This is empty if Azure's own services use the identity."""
     needs: Needs | None = None
 
     @property
     def is_onboarded(self) -> bool:
-        """With an operator, the onboarding creates it and assigns its roles outside the group."""
+        """With an operator, the onboarding creates this identity and assigns its roles outside the
+        group."""
         return any(grant.place in MAY_BE_OUTSIDE for grant in self.grants)
 
 

@@ -61,7 +61,8 @@ class Scope:
 
     @property
     def prefix(self) -> str:
-        """At most 20 letters and digits: storage accounts and vaults have at most 24."""
+        """The prefix has at most 20 letters and digits: storage accounts and vaults have at most
+        24."""
         unique = digest(f"{self.subscription}/{self.name}/{self.region}", 8)
         return self.global_prefix or f"{self.name.replace('-', '')[:12]}{unique}"
 
@@ -75,7 +76,7 @@ class Scope:
 
     @property
     def public_address_name(self) -> str:
-        """Of the public load balancer."""
+        """Returns the name of the public load balancer's address."""
         return f"{self.name}-public"
 
     @property
@@ -104,7 +105,7 @@ class ResourceId(NamedTuple):
     subscription: str
     group: str
     names: tuple[str, ...]
-    """Of the resource's parents, and its own."""
+    """The names of the resource's parents, followed by its own."""
 
     @classmethod
     def parse(cls, text: str) -> "ResourceId":

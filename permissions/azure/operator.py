@@ -139,4 +139,5 @@ READING_ROWS = tuple(
     and row.phases == ALWAYS
     and "/locations/" not in row.action
 )
-"""For planning and drift detection. Roles of Kubernetes say which objects they may read."""
+"""These permissions serve planning and drift detection. Kubernetes roles decide which objects can
+be read."""

@@ -4,7 +4,7 @@ from enum import StrEnum
 
 
 class Role(StrEnum):
-    """By their IDs, which are the same in every tenant."""
+    """Built-in roles and their IDs, which are the same in every tenant."""
 
     ACR_PULL = "7f951dda-4ed3-4680-a7ca-43fe172d538d"
     AKS_RBAC_CLUSTER_ADMIN = "b1ff04bb-8a4e-4dc4-8eb5-8693973ce19b"

@@ -18,20 +18,21 @@ class Feature(StrEnum):
 
 
 class Reach(StrEnum):
-    """Where a role is assigned. The owner names each resource outside of the two groups."""
+    """The scope at which a role is assigned. The owner names each resource outside of the two
+    groups."""
 
     GROUP = "group"
     ACCESS_GROUP = "access-group"
     SUBNETS = "subnets"
     NETWORKS = "networks"
-    """Those of the subnets."""
+    """The networks of the subnets."""
     DNS_ZONE = "dns-zone"
     KEYS = "keys"
     VAULTS = "vaults"
-    """Those of the keys."""
+    """The vaults of the keys."""
     PEER_NETWORKS = "peer-networks"
     WORKSPACES = "workspaces"
-    """Those of Log Analytics."""
+    """The Log Analytics workspaces."""
 
 
 @dataclass(frozen=True, kw_only=True)

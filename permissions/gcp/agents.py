@@ -5,7 +5,7 @@ KEY_AGENTS = {
     "buckets": "gs-project-accounts",
     "volumes": "compute-system",
 }
-"""By what they encrypt with the deployment's keys."""
+"""The keys say what each agent encrypts with the deployment's keys."""
 GKE = KEY_AGENTS["secrets"]
 
 

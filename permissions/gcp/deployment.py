@@ -17,8 +17,8 @@ class Needs(StrEnum):
 
 
 class IdentityKind(StrEnum):
-    """Whom grants name for a pod: the service account that it acts as, or the pod's own Kubernetes
-    account."""
+    """The principal by which grants refer to a pod: the service account that it acts as, or its own
+    Kubernetes account."""
 
     SERVICE_ACCOUNT = "serviceAccount"
     DIRECT = "direct"
@@ -29,10 +29,10 @@ class DeploymentAccount:
     suffix: str
     purpose: str
     used_by: tuple[KubernetesAccount, ...] = ()
-    """Empty if nodes or other accounts use it."""
+    """This is empty if nodes or other accounts use the account."""
     project_roles: tuple[str, ...] = ()
     zone_roles: tuple[str, ...] = ()
-    """On the domain's zone in Cloud DNS."""
+    """The roles on the domain's zone in Cloud DNS."""
     buckets: tuple[BucketPurpose, ...] = field(default=())
     """The buckets whose objects it reads, writes and deletes."""
     needs: Needs | None = None

@@ -97,7 +97,7 @@ ADDRESSES = (
         component="endpoints",
         phases=CHANGE_AND_TAKE_DOWN,
     ),
-    # Without a limit: Cloud DNS refuses every grant of an account whose condition names roles.
+    # This has no limit: Cloud DNS refuses every grant of an account whose condition names roles.
     *grants(
         "dns.managedZones: setIamPolicy",
         component="endpoints",
@@ -194,7 +194,7 @@ CLUSTER = (
     *grants("container.clusters: create", component="cluster", phases=SET_UP),
     *grants("container.clusters: update", component="cluster", phases=CHANGE_AND_TAKE_DOWN),
     *grants("container.clusters: delete", component="cluster", phases=TAKE_DOWN),
-    # For nodes. Without this feature, onboarding grants it on their account alone.
+    # Nodes need this. Without this feature, onboarding grants it on their account alone.
     *grants(
         "iam.serviceAccounts: actAs",
         component="cluster",
@@ -217,4 +217,4 @@ OPERATOR_ROWS: tuple[Grant, ...] = (
 )
 
 READING_ROWS = tuple(row for row in OPERATOR_ROWS if row.reads and row.limit is Limit.NONE)
-"""For planning and drift detection. Objects in buckets are not among them."""
+"""These permissions serve planning and drift detection. They do not cover objects in buckets."""

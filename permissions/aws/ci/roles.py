@@ -64,7 +64,7 @@ def trust_of(role: CiRole, pipelines: Pipelines, scope: Scope) -> Document:
 def access_trust(
     phase: Phase, operator: Operator, scope: Scope, pipelines: Pipelines | None = None
 ) -> Document:
-    """Who may assume an access role: the operator, and the pipeline role that applies."""
+    """Lets the operator, and the pipeline role that applies changes, assume an access role."""
     theirs = operator_trust(operator, scope.partition)
     if pipelines is None or phase not in APPLIED_PHASES:
         return theirs
@@ -76,8 +76,8 @@ def access_trust(
 def reading_trust(
     operator: Operator, principal: str | None, scope: Scope, pipelines: Pipelines | None
 ) -> Document | None:
-    """Who may assume the read-only role: roles in the operator's account that plan, and pipeline
-    roles. None if there is nobody, in which case the role is not created."""
+    """Lets pipeline roles and the operator's planning roles assume the read-only role. Returns None
+    if there are none, in which case the role is not created."""
     trusts = []
     if principal is not None:
         trusts.append(operator_trust(replace(operator, principal=principal), scope.partition))

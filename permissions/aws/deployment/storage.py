@@ -8,7 +8,7 @@ from clickhouse_byoc.permissions.aws.rows import Grant, grants
 WAREHOUSE_PREFIX = "ch-s3-*"
 """Each warehouse stores its objects under its own prefix, which starts like this."""
 COLLECTED = ("replicas", "shared", "collector")
-"""The folders below it that the collector lists."""
+"""The folders below a warehouse's prefix that the collector lists."""
 
 DATA, BACKUP, MONITORING, REPLICA = (
     f"arn:{{partition}}:s3:::{{{bucket}}}"

@@ -18,7 +18,7 @@ PUBLIC = (
     Count(whose="a public BYOC role of 554 permissions", actions=554, wildcard_actions=0,
           statements=0, conditioned=0),
 )  # fmt: skip
-"""As published; 0 statements if the number is unknown."""
+"""These are the published figures; 0 statements means that the number is unknown."""
 
 
 def counts(plan: AccessPlan) -> list[Count]:

@@ -161,7 +161,7 @@ def own_roles(wanted: OnboardingOptions) -> Iterator[PlannedRole]:
 
 
 def trust_of_readers(wanted: OnboardingOptions) -> Document | None:
-    """None if nobody needs read-only access, or if the operator's access was revoked."""
+    """Returns None if nobody needs read-only access, or if the operator's access was revoked."""
     if not wanted.phases:
         return None
     return reading_trust(wanted.operator, wanted.reading_principal, wanted.scope, wanted.pipelines)

@@ -28,7 +28,7 @@ class PhaseRole:
         return select_rows(OPERATOR_ROWS, features, frozenset({self.phase}))
 
     def documents(self, features: frozenset[Feature], scope: Scope) -> dict[str, Document]:
-        """By the name of the managed policy."""
+        """Returns the documents, keyed by the name of the managed policy."""
         return {
             f"{scope.prefix}-{self.phase}-{part}": document
             for part, document in documents_by_component(self.rows(features), scope).items()

@@ -14,8 +14,8 @@ from clickhouse_byoc.permissions.phases import SET_UP, SET_UP_AND_TAKE_DOWN, Pha
 
 ATTACHMENT = f"{EC2}transit-gateway-attachment/*"
 GATEWAY = "arn:{partition}:ec2:{region}:*:transit-gateway/*"
-"""In any account, because it has its owner's tags. Only a shared transit gateway can be attached
-to."""
+"""Matches any account, because the gateway has its owner's tags. Only a shared transit gateway can
+be attached to."""
 INVITATION = "arn:{partition}:ram:{region}:*:resource-share-invitation/*"
 SHARE = "arn:{partition}:ram:{region}:*:resource-share/*"
 

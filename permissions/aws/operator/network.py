@@ -120,7 +120,7 @@ PRIVATE_NAMES = grants(
     feature=Feature.NETWORK_WRITE,
     phases=SET_UP,
 )
-"""For interface endpoints, whose private DNS zone belongs to AWS."""
+"""Interface endpoints need this, because their private DNS zone belongs to AWS."""
 
 # A VPC's default security group cannot be tagged on creation. Removing rules from it opens nothing.
 CLOSING = grants(

@@ -69,8 +69,8 @@ STORAGE = (
         phases=SET_UP_AND_TAKE_DOWN,
         feature=Feature.BACKUP_REPLICA,
     ),
-    # Only data and backups of warehouses, by prefix. Other objects remain, and so does the bucket.
-    # The policy of a guarded bucket denies all of this.
+    # This covers only data and backups of warehouses, by prefix. Other objects remain, and so does
+    # the bucket. The policy of a guarded bucket denies all of this.
     *bucket_grants(
         EMPTY,
         f"{BUCKETS[0]}/{WAREHOUSE_PREFIX}",

@@ -31,14 +31,14 @@ PURPOSES = {
     ci.PREVIEW: "Pipelines: plan, and look for drift",
     ci.APPLY: "Pipelines: apply what was approved",
 }
-"""By suffix of the identity."""
+"""The keys are identity suffixes."""
 OPERATORS = (*(phase.value for phase in Phase), READ)
 DUTIES = {
     **{suffix: (suffix,) for suffix in OPERATORS},
     ci.PREVIEW: (READ,),
     ci.APPLY: (Phase.PROVISION.value, Phase.OPERATE.value),
 }
-"""Whose roles each identity has. Pipelines cannot delete a deployment."""
+"""Maps each identity to the identities whose roles it has. Pipelines cannot delete a deployment."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -62,7 +62,7 @@ class Identity:
 
     @property
     def is_protected(self) -> bool:
-        """One that is created again has new IDs, which neither the cluster nor the keys accept."""
+        """A recreated identity has new IDs, which neither the cluster nor the keys accept."""
         return self.suffix not in PURPOSES
 
 
@@ -80,7 +80,7 @@ class CustomRole:
 
     @property
     def assignable_scopes(self) -> list[str]:
-        """Their resource groups."""
+        """Returns the resource groups of the targets."""
         return sorted({"/".join(target.split("/")[:5]) for target in self.targets})
 
 
@@ -92,7 +92,7 @@ class Assignment:
     target: str
     name: str
     condition: str | None = None
-    """To be completed by `conditions.with_principals`."""
+    """`conditions.with_principals` must complete this condition."""
 
     @property
     def key(self) -> str:
@@ -100,7 +100,7 @@ class Assignment:
 
     @property
     def definition_id(self) -> str:
-        """As Azure returns it: below the subscription of the target."""
+        """Returns the ID in Azure's own form, below the subscription of the target."""
         subscription = "/".join(self.target.split("/")[:3])
         return f"{subscription}/providers/Microsoft.Authorization/roleDefinitions/{self.role_id}"
 
@@ -211,7 +211,7 @@ def trusts(wanted: OnboardingOptions) -> dict[str, tuple[Trust, ...]]:
 
 
 def duties(phases: frozenset[Phase]) -> frozenset[str]:
-    """Reading ends with the last phase."""
+    """Read access is revoked together with the last phase."""
     return frozenset({READ, *(phase.value for phase in phases)} if phases else ())
 
 
@@ -221,7 +221,7 @@ def duty_rows(duty: str, wanted: OnboardingOptions) -> Iterator[Row]:
 
 
 def duty_roles(duty: str, wanted: OnboardingOptions) -> Iterator[CustomRole]:
-    """One for each reach."""
+    """Yields one role for each reach."""
     for reach in Reach:
         if rows := [row for row in duty_rows(duty, wanted) if row.reach is reach]:
             yield custom_role(

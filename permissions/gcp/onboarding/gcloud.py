@@ -21,7 +21,7 @@ from clickhouse_byoc.permissions.gcp.rows import Condition
 
 Command = tuple[str, ...]
 NUMBER = "<project number>"
-"""The shell looks it up."""
+"""A placeholder for the project number, which the script looks up."""
 BIND = "add-iam-policy-binding"
 ACCOUNTS = ("iam", "service-accounts")
 LEFT = (
@@ -143,7 +143,7 @@ def revoke_others(pattern: str, kept: Iterable[str], resource: str, *group: str)
 
 
 def grant_line(role: AccessRole, scope: Scope) -> str:
-    """As `revoke_others` compares it."""
+    """Formats the grant as `revoke_others` compares it."""
     line = f"{role_name(role.id, scope)} {member(role.account, scope)}"
     return f"{line} {role.condition.expression}" if role.condition else line
 
@@ -158,7 +158,7 @@ def admit(principal: str, role: str, account_id: str, scope: Scope) -> Command:
 
 
 def grant(account_id: str, role: str, scope: Scope, condition: Condition | None = None) -> Command:
-    """Without `--condition`, gcloud asks."""
+    """Without `--condition`, gcloud prompts for one."""
     return (
         f"--member={member(account_id, scope)}",
         f"--role={role}",
@@ -175,7 +175,7 @@ def role_name(role_id: str, scope: Scope) -> str:
 
 
 def pairs(values: Mapping[str, str]) -> str:
-    """With another delimiter, because expressions contain commas."""
+    """Joins the pairs with another delimiter, because expressions contain commas."""
     return "^;^" + ";".join(f"{name}={value}" for name, value in values.items())
 
 

@@ -50,7 +50,7 @@ class AccessAccount:
     id: str
     purpose: str
     members: tuple[str, ...]
-    """Who may impersonate it."""
+    """The principals that may impersonate the account."""
     roles: tuple[AccessRole, ...]
     description: str | None = None
 

@@ -124,7 +124,8 @@ def member(role: AccessRole, project: dict[str, str]) -> dict[str, Any]:
 
 
 def member_key(account_id: str, principal: str) -> str:
-    """Not by position: a principal that moves in the list would be granted and revoked at once."""
+    """The key does not depend on position. Otherwise a principal that moves in the list would be
+    granted and revoked at once."""
     digest = hashlib.sha256(principal.encode()).hexdigest()[:8]
     return f"{key(account_id)}_{re.sub(r'[^A-Za-z0-9]+', '_', principal)}_{digest}"
 

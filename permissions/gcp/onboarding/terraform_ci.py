@@ -16,13 +16,13 @@ from clickhouse_byoc.permissions.gcp.ci import (
 from clickhouse_byoc.permissions.gcp.names import Scope
 
 POOL = "${google_iam_workload_identity_pool.ci.name}"
-"""With the number of the project, as principals need it."""
+"""The name contains the project number, as principals require."""
 PROVIDER = "${google_iam_workload_identity_pool_provider.ci.name}"
 Resources = dict[str, dict[str, Any]]
 
 
 def pipeline_resources(pipelines: Pipelines, scope: Scope) -> Resources:
-    """By type and name."""
+    """Returns the resources, keyed by type and name."""
     wanted, project = federation(pipelines, scope), {"project": scope.project}
     found: Resources = {
         "google_project_service": {
