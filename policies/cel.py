@@ -16,9 +16,9 @@ class Each(StrEnum):
     CONTAINER = "containers"
     """Including init and ephemeral containers."""
     RESERVED = "reserved"
-    """Like CONTAINER, without ephemeral containers, which cannot request resources."""
+    """This is like CONTAINER, but excludes ephemeral containers, which cannot request resources."""
     SERVER = "servers"
-    """Without init and ephemeral containers."""
+    """This excludes init and ephemeral containers."""
 
 
 VARIABLES = {
@@ -31,12 +31,12 @@ VARIABLES = {
     "reserved": "variables.servers + variables.pod.?initContainers.orValue([])",
     "containers": "variables.reserved + variables.pod.?ephemeralContainers.orValue([])",
 }
-"""In this order: a variable sees those before it."""
+"""The order matters: a variable sees only those before it."""
 
 
 @dataclass(frozen=True, kw_only=True)
 class Cel:
-    """True if a pod complies with the rule."""
+    """A CEL expression that is true if a pod complies with the rule."""
 
     holds: str | Callable[[Parameters], str]
     each: Each = Each.POD

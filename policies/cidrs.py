@@ -10,7 +10,7 @@ Block = tuple[int, int, int]
 
 
 def overlap(first: str, second: str) -> bool:
-    """Ranges of different versions never do."""
+    """Ranges of different IP versions never overlap."""
     return ip_network(first, strict=False).overlaps(ip_network(second, strict=False))
 
 

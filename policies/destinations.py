@@ -9,7 +9,7 @@ from clickhouse_byoc.policies.rule import Props
 from clickhouse_byoc.policies.shapes import as_list, at
 
 LOOPBACK = "127.0.0.0/8"
-"""Traffic to it does not leave the pod."""
+"""Traffic to this range does not leave the pod."""
 
 
 def outbound_networks(props: Props) -> Iterator[tuple[str, list[Mapping[str, Any]]]]:

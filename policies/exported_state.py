@@ -14,7 +14,7 @@ Row = Mapping[str, Any]
 
 EXPORT = "save the state with `pulumi stack export --file state.json` and check that file"
 FORMS = (("deployment",), ("checkpoint", "latest"), ())
-"""Where the resources are: in an export, in a file of a state backend, or at the top."""
+"""The paths to the resources: in an export, in a file of a state backend, or at the top."""
 
 KEYS = ("deployment", "checkpoint", "resources", "manifest", "steps")
 """Every state has one of these keys, as does every similar file listed below."""

@@ -124,8 +124,8 @@ def shared_stack(args: StackValidationArgs) -> Stack:
 
 
 def stack_of(resources: Iterable[PolicyResource]) -> Stack:
-    """Without resources whose properties are all unknown: the engine plans them that way until
-    their provider can be configured, for example while the cluster does not exist yet."""
+    """Omits resources whose properties are all unknown: the engine plans them that way until their
+    provider can be configured, for example while the cluster does not exist yet."""
     return Stack(resources=tuple(resource_of(resource) for resource in resources if resource.props))
 
 

@@ -72,7 +72,7 @@ def per_container(wrong: Callable[[Block], bool], says: str) -> Check:
 
 
 def main_containers(wrong: Callable[[Block], bool], says: str) -> Check:
-    """Like per_container, without init containers."""
+    """Works like per_container, but skips init containers."""
 
     def check(props: Props) -> Iterator[str]:
         for container in as_list(pod_spec(props).get("containers")):

@@ -26,7 +26,8 @@ def granted_statements(stack: Stack, role: Resource) -> Iterator[tuple[Resource,
 
 
 def matching_buckets(pattern: str, buckets: Sequence[str]) -> list[str]:
-    """Those of the sorted names whose objects a resource pattern of a statement covers."""
+    """Returns the buckets whose objects a statement's resource pattern covers. `buckets` is
+    sorted."""
     wanted = pattern.rpartition(":")[2].partition("/")[0]
     start = re.split(r"[*?\[]", wanted, maxsplit=1)[0]
     near = buckets[bisect_left(buckets, start) : bisect_left(buckets, f"{start}\U0010ffff")]

@@ -35,11 +35,11 @@ class Resource:
     """The cloud's ID; empty if it is not known yet."""
     protect: bool = False
     links: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
-    """By property, the URNs of resources whose outputs it uses."""
+    """Maps each property to the URNs of the resources whose outputs it uses."""
 
 
 Referrers = dict[tuple[str, str], list[Resource]]
-"""By URN and id of the resource that they name."""
+"""The key is the URN and ID of the resource that they name."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -135,7 +135,7 @@ class Rule(Row):
     cel: Cel | None = None
     """The same rule for the API server, if CEL can express it."""
     translations: Mapping[str, Translation] = field(default_factory=dict)
-    """By type, for resources whose properties have other names than those that the check reads."""
+    """Translations by type, for resources whose properties are not named as the check expects."""
 
     def run(self, props: Props, parameters: Parameters, type_: str = "") -> Iterator[str]:
         if type_ in self.translations:

@@ -31,7 +31,7 @@ class Groups(Generic[Key, Item]):
             place += 1
 
     def _read_into(self, wanted: list[Item]) -> bool:
-        """Read on until this group has grown."""
+        """Reads on until this group gains an item."""
         for item in self._unread:
             group = self._read[self._key(item)]
             group.append(item)
@@ -60,5 +60,5 @@ class Selectors:
 
 
 def first_label(selector: Any) -> tuple[Any, Any]:
-    """None twice for a selector that asks for no label: it is tried on every pod."""
+    """Returns (None, None) for a selector without labels, which is then tried on every pod."""
     return next(iter((at(selector, "matchLabels") or {}).items()), (None, None))

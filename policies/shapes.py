@@ -98,7 +98,7 @@ def forbid_value(path: str, says: str) -> Check:
 
 
 def forbid_resource(says: str) -> Check:
-    """No resource of this type at all."""
+    """Rejects every resource of the rule's types."""
 
     def check(props: Props) -> Iterator[str]:
         yield says
@@ -107,7 +107,7 @@ def forbid_resource(says: str) -> Check:
 
 
 def each(path: str, check_one: Callable[[Any], Iterator[str]]) -> Check:
-    """Every element of the list at `path`."""
+    """Checks every element of the list at `path`."""
 
     def check(props: Props) -> Iterator[str]:
         for element in as_list(at(props, path)):

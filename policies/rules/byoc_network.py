@@ -76,7 +76,7 @@ TABLE = "aws:ec2/routeTable:RouteTable"
 
 
 def check_private_subnets_stay_private(stack: Stack) -> Iterator[Finding]:
-    """From subnet to association to table to route."""
+    """Follows each private subnet through its association and route table to the routes."""
     for subnet in stack.all(SUBNET):
         if "kubernetes.io/role/internal-elb" not in (at(subnet.props, "tags") or {}):
             continue

@@ -48,7 +48,7 @@ def reaches_only_node(rule: Props, networks: list[str]) -> bool:
 
 
 def has_only_dns_ports(rule: Props) -> bool:
-    """Where ports are missing, all are open."""
+    """A rule without ports opens all of them."""
     return all(
         at(port, "port") == "53" and not at(port, "endPort")
         for entry in as_list(rule.get("toPorts")) or [None]
@@ -100,7 +100,7 @@ PRIVATE = ("10.0.0.0/8", "100.64.0.0/10", "172.16.0.0/12", "192.168.0.0/16")
 
 
 def check_destination_networks(props: Props, parameters: Parameters) -> Iterator[str]:
-    """The whole internet is the subject of byoc-outbound-flows, which its two halves would pass."""
+    """byoc-outbound-flows covers the whole internet, but would miss it split into two halves."""
     for cidr, _ in outbound_networks(props):
         if is_everything(cidr) or any(is_inside(cidr, private) for private in PRIVATE):
             continue
