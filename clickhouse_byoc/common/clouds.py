@@ -38,7 +38,7 @@ class CloudPart(StrEnum):
 
     @property
     def clouds(self) -> tuple[Cloud, ...]:
-        needs_account = self in (CloudPart.WIZARD, CloudPart.PLAN_TABLES)
+        needs_account = self in (self.WIZARD, self.PLAN_TABLES)
         return PUBLIC_CLOUDS if needs_account else tuple(Cloud)
 
 

@@ -82,9 +82,13 @@ class Deployment:
         if isinstance(self.cloud, str):  # from a program for an earlier release
             object.__setattr__(self, "cloud", earlier_name("cloud_named")(self.cloud, self.name))
         if self.cloud.storage_type is StorageType.BLOB:
-            object.__setattr__(self, "features", self.features | {Feature.SIGNER})
+            object.__setattr__(
+                self, "features", self.features | {Feature.SIGNER, Feature.SIGNATURES}
+            )
         if self.cloud.guest and self.cloud.guest.hosting.has_bucket_keys:
-            object.__setattr__(self, "features", self.features | {Feature.BUCKET_KEYS})
+            object.__setattr__(
+                self, "features", self.features | {Feature.SIGNER, Feature.BUCKET_KEYS}
+            )
         for name in self.images:
             if name not in set(ImageName):
                 known = ", ".join(ImageName)

@@ -51,8 +51,10 @@ class Feature(StrEnum):
     LOGS = "logs"
     SIGNER = "signer"
     """Servers have a sidecar that renews the credentials of their disks."""
+    SIGNATURES = "signatures"
+    """These credentials are signatures that expire."""
     BUCKET_KEYS = "bucket-keys"
-    """Servers have a sidecar that gives their disks the current keys of the buckets."""
+    """These credentials are keys that their owner can rotate."""
 
 
 class Pool(StrEnum):

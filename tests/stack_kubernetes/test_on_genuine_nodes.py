@@ -25,7 +25,7 @@ ANSWERS = {
     ),
     "<bucket for tables>": "local-data",
     "<bucket for backups>": "local-backups",
-    "<NAMESPACE/NAME of a Secret with access_key_id and secret_access_key>": "storage/bucket-keys",
+    "<namespace/name of a Secret with access_key_id and secret_access_key>": "storage/bucket-keys",
     "  byoc:warehouses:": "  byoc:monitoring: {enabled: false}\n  byoc:warehouses:",
     "      services:": "      keeper: {replicas: 1}\n      services:",
 }

@@ -85,7 +85,7 @@ def prometheus_document(deployment: Deployment, settings: PrometheusArgs) -> str
         "size": f"{settings.volume_gib * 8 // 10}GB",
     }
     agents = (Namespace.LOGS,) if Feature.LOGS in deployment.features else ()
-    has_signer = {Feature.SIGNER, Feature.BUCKET_KEYS} & deployment.features
+    has_signer = Feature.SIGNER in deployment.features
     verifies = deployment.cloud.guest is None or deployment.cloud.guest.verifies_kubelets
     document = {
         "global": {

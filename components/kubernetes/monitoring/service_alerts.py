@@ -168,7 +168,7 @@ SERVICE_ALERTS = (
         severity=Severity.WARNING,
         summary="{{ $labels.pod }} loses access to its data 6 days after the last renewal.",
         remedy="Read the log of its container signer, and check the roles of the servers.",
-        needs=Feature.SIGNER,
+        needs=Feature.SIGNATURES,
     ),
     Alert(
         name="SignatureNotLoaded",
@@ -182,7 +182,7 @@ SERVICE_ALERTS = (
         summary="{{ $labels.pod }} has not loaded its new signature, and loses access to its data"
         " within 6 days.",
         remedy="Look for errors of ConfigReloader in its log, and restart the service.",
-        needs=Feature.SIGNER,
+        needs=Feature.SIGNATURES,
     ),
     Alert(
         name="BucketKeysRefused",

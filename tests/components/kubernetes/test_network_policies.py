@@ -49,6 +49,7 @@ ADDRESSES = {
     Network.PUBLIC_CLIENTS: AddressEnd(address="203.0.113.9"),
     Network.PRIVATE_CLIENTS: AddressEnd(address="10.30.0.9"),
     Network.DESTINATIONS: AddressEnd(address="192.168.8.9"),
+    Network.OBJECT_STORE: AddressEnd(address="192.168.9.9"),
     Network.ANYWHERE: INTERNET,
     Network.DNS: PodEnd(namespace="kube-system", labels=(("k8s-app", "kube-dns"),)),
 }

@@ -100,6 +100,7 @@ def findings(check: Callable[[str], Iterator[str]]) -> dict[str, list[str]]:
         for file in files
         if file.name != "earlier_names.py"
         and not CLOUDS.keys() & set(file.parts)
+        and not file.is_relative_to("clickhouse_byoc/clouds/kubernetes")  # it uses the S3 clients
         and (found := [*check((ROOT / file).read_text())])
     }
 

@@ -24,6 +24,7 @@ READERS_OF_OTHER_KINDS = {
     # Kubernetes' own kinds
     "operations/plans/risks/exposure.py",
     "cli/services/replica.py",
+    "common/kubeconfig/credentials.py",
     "controller/autoscaler/crashes.py",
     "controller/collection/observation.py",
     "controller/kubernetes/access.py",

@@ -17,13 +17,13 @@ config:
     endpoint: <URL of the object store; remove this line for Amazon S3, and set region>
     dataBucket: <bucket for tables>
     backupBucket: <bucket for backups>
-    keysSecret: <NAMESPACE/NAME of a Secret with access_key_id and secret_access_key>
+    keysSecret: <namespace/name of a Secret with access_key_id and secret_access_key>
 
   # Clients connect to https://SERVICE.DOMAIN:8443 by a load balancer. Without this section they
   # connect from pods, if their range is in the service's allowedCidrs, and you by `byoc sql`.
   # byoc:endpoints:
   #   domain: clickhouse.example.com
-  #   clusterIssuer: letsencrypt # of cert-manager; or tlsSecret: NAMESPACE/NAME
+  #   clusterIssuer: letsencrypt # of cert-manager; or tlsSecret: namespace/name
 
   # Made with the deployment. Later changes are made by `byoc warehouse` and `byoc service`.
   byoc:warehouses:
