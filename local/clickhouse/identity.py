@@ -17,6 +17,13 @@ IS_LOCAL_CODE = "80387f0f8550010000807801010f8746010000807802010f873c01000080780
 IS_LOCAL_END = 0x10DD21D1
 
 
+def own_address(listen_host: str) -> str:
+    """Returns the address at which others reach this server. On genuine nodes a pod listens on all
+    addresses, and the kubelet has written its own into /etc/hosts."""
+    is_wildcard = socket.inet_aton(listen_host) == bytes(4)
+    return socket.gethostbyname(socket.gethostname()) if is_wildcard else listen_host
+
+
 def assume(library: Library, address: str) -> None:
     set_name(library, address)
     set_address(library, address)

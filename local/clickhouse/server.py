@@ -112,8 +112,9 @@ def prepare(config: ServerConfig) -> Server:
     os.chdir(files.folder)
     block_signals()
     library = Library(path)
+    address = identity.own_address(placed.host)
     interserver = Interserver(
-        host=placed.host,
+        host=address,
         port=placed.role_ports[Role.INTERSERVER],
         user=config.text("interserver_http_credentials.user"),
         password=config.text("interserver_http_credentials.password"),
@@ -122,7 +123,7 @@ def prepare(config: ServerConfig) -> Server:
     server_setup.allow_user_management(library)
     server_setup.set_shutdown_wait(library, config.number("shutdown_wait_unfinished", 5))
     server_mode.use_folders(library, config, files.data)
-    identity.assume(library, placed.host)
+    identity.assume(library, address)
     return Server(
         library=library,
         config=config,
