@@ -8,7 +8,7 @@ import os
 import sys
 from urllib.parse import urlsplit
 
-from benchmarks.measure import command, in_turn, report_ratio
+from benchmarks.measure import command, in_turn
 from benchmarks.stack_env import ROOT, local_env
 from clickhouse_byoc.cli.connection import connect
 from clickhouse_byoc.cli.sql.password import password
@@ -16,7 +16,7 @@ from clickhouse_byoc.contract.serving_state import serving_state
 from clickhouse_byoc.operations import cluster as kinds
 from clickhouse_byoc.operations.sql.target import find_target
 
-GOAL = 3.0
+GOAL_S = 0.5
 SERVICE, NAMESPACE = "primary", "clickhouse"
 BARE = """
 import http.client, json, os
@@ -37,7 +37,7 @@ def main() -> None:
     subject = command(byoc, folder=ROOT, env=env)
     bare = command([sys.executable, "-c", BARE], folder=ROOT, env=env | {"TO": target(env)})
     timings = in_turn({"byoc sql": subject, "a script with the address": bare}, runs=runs)
-    report_ratio(*timings, goal=GOAL)
+    print(*timings, f"goal: at most {GOAL_S} s", sep="\n")
 
 
 def target(env: dict[str, str]) -> str:

@@ -13,7 +13,6 @@ import pytest
 
 ROOT = Path(__file__).parents[2]
 PINNED = {
-    "clickhouse_byoc/cli/unused_imports.py": "httpx",
     "clickhouse_byoc/operations/sql/tunnel.py": "httpx",
     "infra/images/registry.py": "python-dxf",
     "policies/serving.py": "pulumi-policy",

@@ -2,14 +2,21 @@
 
 from __future__ import annotations
 
+import re
+from functools import partial
 from typing import Annotated
 
 import typer
 
+from clickhouse_byoc.cli.connection import connect
+from clickhouse_byoc.cli.errors import UsageError
 from clickhouse_byoc.cli.options import NamespaceOption
 from clickhouse_byoc.cli.sql.argument import SqlCommand
-from clickhouse_byoc.cli.sql.call import SqlCall, run
+from clickhouse_byoc.cli.sql.input import STDIN, RowSource, wanted
 from clickhouse_byoc.cli.stack import StackOption
+from clickhouse_byoc.contract.names import NAMESPACE
+
+SERVICE_NAME = re.compile(r"[\w-]+")
 
 sql = typer.Typer(add_completion=False, rich_markup_mode=None)
 
@@ -50,7 +57,7 @@ def send_sql(
             metavar="NAME",
             help="User. Its password is asked for, or read from BYOC_SQL_PASSWORD.",
         ),
-    ] = SqlCall.user,
+    ] = "default",
     rows: Annotated[
         str | None,
         typer.Option(
@@ -76,14 +83,38 @@ def send_sql(
         ),
     ] = None,
     stack: StackOption = None,
-    namespace: NamespaceOption = SqlCall.namespace,
+    namespace: NamespaceOption = NAMESPACE,
 ) -> None:
     """Run SQL on a service and print the rows.
 
     All statements share one session, so USE, SET and temporary tables apply to the following ones.
     """
-    run(
-        SqlCall(
-            service, query, output_format, database, user, rows, direct, replica, stack, namespace
+    if query is None and not SERVICE_NAME.fullmatch(service):
+        raise UsageError(
+            f"{service[:40]!r} is not the name of a service.",
+            'Name the service first: byoc sql SERVICE "SELECT 1". `byoc service list` shows them.',
         )
-    )
+    statements = wanted(query, rows)
+    with RowSource(statements, file=rows, stdin=query not in (None, STDIN)) as source:
+        cluster = connect(stack)
+        # Only now, so that httpx is imported while Pulumi exports the state.
+        from clickhouse_byoc.cli.sql.password import password
+        from clickhouse_byoc.cli.sql.session import send_all
+        from clickhouse_byoc.contract.serving_state import serving_state
+        from clickhouse_byoc.operations.cluster import SERVICE
+        from clickhouse_byoc.operations.existing_objects import existing_object
+        from clickhouse_byoc.operations.sql.target import client_for, find_target, replica_target
+
+        view = serving_state(existing_object(cluster, SERVICE, service, namespace))
+        secret = partial(password, cluster, view, user)
+        if replica is None:
+            database = database or "default"
+            target = find_target(
+                cluster, view, user, secret, direct=direct, stay=len(statements) > 1
+            )
+        else:  # a replica that is being removed may have dropped `default`
+            target = replica_target(cluster, view, replica, user, secret, direct=direct)
+        with client_for(cluster, target) as client:
+            send_all(
+                client, target, statements, source, database=database, output_format=output_format
+            )

@@ -1,4 +1,4 @@
-"""`byoc sql` starts without typer and other slow imports, and behaves as it does with them."""
+"""`byoc sql` as a process: what it imports, and how it ends."""
 
 from __future__ import annotations
 
@@ -12,16 +12,14 @@ import sys
 from collections.abc import Iterator
 from contextlib import contextmanager
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
-from itertools import product
 from pathlib import Path
 from threading import Thread
 
 import pytest
-import typer
+from typer.testing import CliRunner
 
-from clickhouse_byoc.cli.main import exit_code_of
+from clickhouse_byoc.cli.root import app
 from clickhouse_byoc.cli.sql import command
-from clickhouse_byoc.cli.sql.call import OPTIONS, SqlCall, usual_call
 from clickhouse_byoc.contract.names import GROUP, VERSION
 from tests.control.cli.fake_clickhouse import serving
 from tests.control.cli.test_connection import kubeconfig
@@ -36,13 +34,10 @@ finally:
     loaded = [name for name, module in sys.modules.items() if module and name not in before]
     print(json.dumps(loaded), file=sys.stderr)
 """
-LIBRARIES = {"anyio", "certifi", "h11", "httpcore", "httpx", "idna", "sniffio", "socksio"}
-"""Before you add one, measure it with `python -m benchmarks.first_answer`."""
 SLOW = (
-    *("asyncio", "subprocess", "xml", "clickhouse_byoc.contract.model"),
-    *("clickhouse_byoc.controller", "clickhouse_byoc.infra", "clickhouse_byoc.warehouses"),
+    *("boto3", "lightkube", "numpy", "pulumi", "clickhouse_byoc.contract.model"),
+    *("clickhouse_byoc.controller", "clickhouse_byoc.infra.config", "clickhouse_byoc.warehouses"),
 )
-"""Of the standard library and of our own."""
 
 
 def objects(port: int) -> dict[str, object]:
@@ -110,8 +105,7 @@ def test_a_query_imports_nothing_heavy(folder: Path) -> None:
     code, rows, errors = start(folder, "SELECT 1")
     assert (code, rows[:6]) == (0, "1\tone\n"), errors
     loaded = json.loads(errors[-1])
-    roots = {name.partition(".")[0] for name in loaded if not name.startswith(("_", "cython"))}
-    assert roots - sys.stdlib_module_names - LIBRARIES == {"clickhouse_byoc"}
+    assert "httpx" in loaded
     assert [name for name in loaded if name.startswith(SLOW)] == []
 
 
@@ -130,46 +124,6 @@ def test_a_closed_pipe_ends_the_command_silently(folder: Path) -> None:
     assert (code, errors[:-1]) == (1, [])
 
 
-def test_an_interruption_ends_with_130() -> None:
-    assert exit_code_of(lambda: signal.raise_signal(signal.SIGINT)) == 130
-
-
-def test_both_parsers_know_the_same_options() -> None:
-    parameters = typer.main.get_command(command.sql).params
-    names = {name: each.name for each in parameters for name in each.opts if name.startswith("-")}
-    assert names == OPTIONS | {"--direct": "direct"}
-
-
-@pytest.mark.parametrize("stack", ["", "prod"])
-def test_both_parsers_read_a_usual_command_line_alike(
-    folder: Path, monkeypatch: pytest.MonkeyPatch, stack: str
-) -> None:
-    monkeypatch.setenv("BYOC_STACK", stack)
-    calls: list[SqlCall] = []
-    monkeypatch.setattr(command, "run", calls.append)
-    full = typer.main.get_command(command.sql)
-    words = [
-        "p",
-        "a=1",
-        "",
-        "-",
-        "--",
-        "-d",
-        "-d=x",
-        "--stack",
-        "--stack=s",
-        "--stack=",
-        "--direct",
-    ]
-    lines = [list(line) for length in (1, 2, 3) for line in product(words, repeat=length)]
-    lines += [["p", name, "one", "SELECT 1", name, "two"] for name in OPTIONS]
-    usual = [line for line in lines if usual_call(line)]
-    for line in usual:
-        full.main(list(line), standalone_mode=False)
-    assert calls == [usual_call(line) for line in usual]
-    assert usual[-len(OPTIONS) :] == lines[-len(OPTIONS) :]
-
-
-@pytest.mark.parametrize("line", ["", "p --help", "p q r", "p --formt x", "p --user", "p -u -d x"])
-def test_help_and_mistakes_are_left_to_typer(line: str) -> None:
-    assert usual_call(line.split()) is None
+def test_an_interruption_ends_with_130(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(command, "connect", lambda _: signal.raise_signal(signal.SIGINT))
+    assert CliRunner().invoke(app, ["sql", "primary", "SELECT 1"]).exit_code == 130
