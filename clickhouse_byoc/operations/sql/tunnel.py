@@ -9,7 +9,8 @@ import base64
 import json
 import os
 import ssl
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Iterator
+from contextlib import contextmanager
 from dataclasses import dataclass
 from typing import Any
 
@@ -41,9 +42,7 @@ class PodPort:
 
 def client_through(api: Callable[[], httpx.Client], end: PodPort) -> httpx.Client:
     """A client whose connections all go to this port. `api` returns a client for the API server."""
-    transport = httpx.HTTPTransport(verify=without_authorities())
-    # httpx has no argument for httpcore's network backend.
-    transport._pool = httpcore.ConnectionPool(network_backend=Forwarding(api, end))
+    transport = TunnelTransport(httpcore.ConnectionPool(network_backend=Forwarding(api, end)))
     return httpx.Client(transport=transport, timeout=httpx.Timeout(10, read=None), trust_env=False)
 
 
@@ -51,6 +50,57 @@ def without_authorities() -> ssl.SSLContext:
     """For clients of plain HTTP: loading certificates that are never used takes longer than a
     query."""
     return ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+
+
+class TunnelTransport(httpx.BaseTransport):
+    """httpx's own transport has no option for the network backend of its pool."""
+
+    def __init__(self, pool: httpcore.ConnectionPool) -> None:
+        self.pool = pool
+
+    def handle_request(self, request: httpx.Request) -> httpx.Response:
+        url = request.url
+        sent = httpcore.Request(
+            request.method,
+            httpcore.URL(
+                scheme=url.raw_scheme, host=url.raw_host, port=url.port, target=url.raw_path
+            ),
+            headers=request.headers.raw,
+            content=request.stream,
+            extensions=request.extensions,
+        )
+        with translate_to_httpx():
+            response = self.pool.handle_request(sent)
+        return httpx.Response(
+            response.status,
+            headers=response.headers,
+            stream=ResponseBody(response),
+            extensions=response.extensions,
+        )
+
+    def close(self) -> None:
+        self.pool.close()
+
+
+class ResponseBody(httpx.SyncByteStream):
+    def __init__(self, response: httpcore.Response) -> None:
+        self.response = response
+
+    def __iter__(self) -> Iterator[bytes]:
+        with translate_to_httpx():
+            yield from self.response.iter_stream()
+
+    def close(self) -> None:
+        self.response.close()
+
+
+@contextmanager
+def translate_to_httpx() -> Iterator[None]:
+    """httpx has an exception of the same name for each of these."""
+    try:
+        yield
+    except (httpcore.TimeoutException, httpcore.NetworkError, httpcore.ProtocolError) as error:
+        raise getattr(httpx, type(error).__name__)(str(error)) from error
 
 
 class Forwarding(httpcore.NetworkBackend):

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import io
+import socket
 from collections.abc import Iterator
 from pathlib import Path
 from types import SimpleNamespace
@@ -217,7 +218,7 @@ def test_a_connection_that_the_pod_closed_between_two_statements_is_made_anew() 
         with client:
             send(client, target, Request(statement=b"SELECT idle", parameters={}))
             transport: Any = client._transport
-            kept = transport._pool.connections
+            kept = transport.pool.connections
             ended = lambda: all(each.has_expired() for each in kept)  # noqa: E731
             wait_for(ended, within_s=10, what="the connection is closed")
             send(client, target, Request(statement=b"SELECT 2", parameters={}))
@@ -226,7 +227,8 @@ def test_a_connection_that_the_pod_closed_between_two_statements_is_made_anew() 
 
 
 def test_a_pod_that_does_not_listen_and_a_right_that_is_missing_are_told() -> None:
-    with forwarding_api({POD: "127.252.8.2"}) as api:
+    with socket.socket() as silent, forwarding_api({POD: "127.252.8.2"}) as api:
+        silent.bind(("127.252.8.2", SQL_PORT))
         client, target = forwarded(api)
         with client, pytest.raises(CliError, match="Connection refused"):
             send(client, target, Request(statement=b"SELECT 1", parameters={}))
