@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import base64
 import hashlib
 import os
 from collections.abc import Mapping
@@ -11,9 +12,8 @@ from typing import Any
 from urllib.parse import urlencode, urljoin, urlsplit, urlunsplit
 
 import requests
-from dxf import DXF, DXFBase
-from dxf.exceptions import DXFError, DXFUnauthorizedError
 from requests.adapters import HTTPAdapter
+from requests.utils import parse_dict_header
 from urllib3.util.retry import Retry
 
 from clickhouse_byoc.infra.images.login import login
@@ -39,7 +39,7 @@ RETRIES = Retry(
 )
 
 
-class Repository(DXF):
+class Repository:
     """Logs in when the registry requires it, with the logins that `environment` leads to.
     Unless it is `patient`, it gives up at the first failure."""
 
@@ -53,18 +53,12 @@ class Repository(DXF):
         host = HUB_HOST if reference.registry == DOCKER_HUB else reference.registry
         self.reference = reference
         self._environment = environment
-        timeout_s = TIMEOUT_S if patient else SHORT_TIMEOUT_S
-        super().__init__(
-            host, reference.repository, self._sign_in, is_loopback(host), timeout=timeout_s
-        )
-        session = requests.Session()
+        self._timeout_s = TIMEOUT_S if patient else SHORT_TIMEOUT_S
+        self._url = f"{'http' if is_loopback(host) else 'https'}://{host}/v2/{reference.repository}"
+        self._authorization: dict[str, str] = {}
+        self._session = requests.Session()
         for scheme in ("http://", "https://"):
-            session.mount(scheme, HTTPAdapter(max_retries=RETRIES if patient else 0))
-        self._sessions = [session]
-
-    def _sign_in(self, client: DXFBase, response: requests.Response) -> None:
-        user, password = login(self.reference.registry, self._environment) or (None, None)
-        client.authenticate(user, password, response=response)
+            self._session.mount(scheme, HTTPAdapter(max_retries=RETRIES if patient else 0))
 
     def manifest(self, version: str) -> Manifest:
         answer = self._ask("get", f"manifests/{version}", headers={"Accept": ", ".join(KINDS)})
@@ -111,7 +105,7 @@ class Repository(DXF):
 
     def _send_once(self, url: str, file: Path) -> None:
         """An upload address remembers the bytes that it got, so another attempt needs a new one."""
-        headers = {**self._headers, "Content-Type": "application/octet-stream"}
+        headers = {**self._authorization, "Content-Type": "application/octet-stream"}
         try:
             with file.open("rb") as opened:
                 answer = requests.put(url, data=opened, headers=headers, timeout=TIMEOUT_S)
@@ -125,20 +119,55 @@ class Repository(DXF):
     def _ask(self, method: str, path: str, **options: Any) -> requests.Response:
         name = f"{self.reference.registry}/{self.reference.repository}"
         try:
-            try:
-                return self._answer(method, path, options)
-            except DXFUnauthorizedError:  # another thread has already logged in
-                return self._answer(method, path, options)
+            answer = self._request(method, path, self._authorization, **options)
+            if answer.status_code == HTTPStatus.UNAUTHORIZED:
+                answer.close()
+                self._authorization = authorization = {"Authorization": self._sign_in(answer)}
+                answer = self._request(method, path, authorization, **options)
+            answer.raise_for_status()
+            return answer
         except requests.HTTPError as error:
             if error.response is not None and error.response.status_code == HTTPStatus.NOT_FOUND:
                 raise ImageNotFoundError(f"{name} has no {path.rpartition('/')[2]}") from error
             raise ImageError(f"{name}: {reason(error)}") from error
-        except (requests.RequestException, DXFError) as error:
+        except requests.RequestException as error:
             raise ImageError(f"{name}: {reason(error)}") from error
 
-    def _answer(self, method: str, path: str, options: dict[str, Any]) -> requests.Response:
-        answer: requests.Response = self._request(method, path, **options)  # type: ignore[no-untyped-call]
-        return answer
+    def _request(
+        self, method: str, path: str, authorization: Mapping[str, str], **options: Any
+    ) -> requests.Response:
+        headers = {**options.pop("headers", {}), **authorization}
+        url = f"{self._url}/{path}"
+        return self._session.request(
+            method, url, headers=headers, timeout=self._timeout_s, **options
+        )
+
+    def _sign_in(self, refusal: requests.Response) -> str:
+        """Returns the header for the registry's challenge: the login itself, or a token for it.
+        See https://distribution.github.io/distribution/spec/auth/token/."""
+        registry = self.reference.registry
+        if not self._url.startswith("https:"):
+            raise ImageError(f"{registry} asks for a login, which is not sent without TLS")
+        account = login(registry, self._environment)
+        basic = account and f"Basic {base64.b64encode(':'.join(account).encode()).decode()}"
+        scheme, _, rest = refusal.headers.get("WWW-Authenticate", "").partition(" ")
+        challenge = {name.lower(): value for name, value in parse_dict_header(rest).items()}
+        if scheme.lower() != "bearer" or not (realm := challenge.get("realm")):
+            if not basic:
+                raise ImageError(f"{registry} asks for a login, and none is stored for it")
+            return basic
+        answer = self._session.get(
+            urlunsplit(("https", *urlsplit(realm)[1:])),
+            params={
+                "service": challenge.get("service"),
+                "scope": (challenge.get("scope") or "").split(),
+            },
+            headers={"Authorization": basic} if basic else {},
+            timeout=self._timeout_s,
+        )
+        answer.raise_for_status()
+        granted = answer.json()
+        return f"Bearer {granted.get('access_token') or granted.get('token')}"
 
 
 def is_loopback(host: str) -> bool:
@@ -147,10 +176,9 @@ def is_loopback(host: str) -> bool:
     return name == "localhost" or name.startswith("127.")
 
 
-def reason(error: requests.RequestException | DXFError) -> str:
+def reason(error: requests.RequestException) -> str:
     """The registry's error message, if it has one."""
-    answer = getattr(error, "response", None)
     try:
-        return "; ".join(str(each["message"]) for each in answer.json()["errors"])  # type: ignore[union-attr]
+        return "; ".join(str(each["message"]) for each in error.response.json()["errors"])  # type: ignore[union-attr]
     except (AttributeError, ValueError, KeyError, TypeError):
         return " ".join(str(error).split()) or type(error).__name__
