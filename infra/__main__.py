@@ -1,21 +1,16 @@
 """The Pulumi program. A stack is either a deployment or the onboarding of its operator."""
 
+from contextlib import suppress
+
 import pulumi
 
 from clickhouse_byoc.common.garbage_collection import collect_rarely
 from clickhouse_byoc.infra.operation import is_destroy, is_removal
-from clickhouse_byoc.infra.preview_speed import (
-    drop_debug_lines,
-    pause_garbage_collection,
-    registrations,
-    shorten_stack_traces,
-)
+from clickhouse_byoc.infra.preview_speed import pause_garbage_collection, registrations
 
 
 async def main() -> None:
     collect_rarely()
-    drop_debug_lines()
-    shorten_stack_traces()
     with pause_garbage_collection():
         answered = registrations()
         await create()
@@ -53,7 +48,13 @@ async def create() -> None:
 def treat_missing_outputs_as_unknown() -> None:
     """A destroy skips resources that were never created. Only in a preview does the SDK make their
     outputs unknown; otherwise it calls every `apply` with None. The engine still deletes."""
-    pulumi.runtime.settings.SETTINGS.dry_run = True
+    with suppress(AttributeError):  # the SDK has no function that changes this one setting
+        pulumi.runtime.settings.SETTINGS.dry_run = True
+    if not pulumi.runtime.is_dry_run():
+        pulumi.log.warn(
+            "With this version of the package pulumi, a destroy can fail if the first update did"
+            " not finish. If it does, install an earlier version."
+        )
 
 
 pulumi.run(main)

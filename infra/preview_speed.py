@@ -2,53 +2,10 @@
 
 import asyncio
 import gc
-import inspect
-import os
-import traceback
 from collections.abc import Awaitable, Callable, Iterator
 from contextlib import contextmanager
-from pathlib import Path
-from typing import Any
 
 import pulumi
-from pulumi.runtime import resource as sdk
-from pulumi.runtime.proto import source_pb2
-
-DEBUG = "BYOC_DEBUG"
-"""Set it together with `pulumi preview --debug`, because the engine does not pass that option
-on."""
-SDK_CONSTRUCTORS = 3
-"""Those of Resource, of its subclass in the SDK, and of the resource's own class."""
-
-
-def drop_debug_lines() -> None:
-    """The SDK sends each debug message in a blocking call, even if nobody requested them."""
-    if not os.environ.get(DEBUG):
-        pulumi.log.debug = ignore
-
-
-def ignore(*_: object, **__: object) -> None:
-    pass
-
-
-def shorten_stack_traces() -> None:
-    """The SDK sends a whole stack trace with each resource, and the state stores it. Its
-    function for that is private, so a version in which it differs is left alone."""
-    own = getattr(sdk, "_get_stack_trace", None)
-    if own and not inspect.signature(own).parameters and not os.environ.get(DEBUG):
-        sdk._get_stack_trace = creating_line
-
-
-def creating_line() -> Any:
-    """The first frame of the SDK's stack trace, which Pulumi shows as the source position."""
-    constructors = 0
-    for frame, line in traceback.walk_stack(inspect.currentframe()):
-        if constructors == SDK_CONSTRUCTORS:
-            file = Path(frame.f_code.co_filename).absolute()
-            position = source_pb2.SourcePosition(uri=file.as_uri(), line=line)
-            return source_pb2.StackTrace(frames=[source_pb2.StackFrame(pc=position)])
-        constructors += frame.f_code.co_name == "__init__"
-    return source_pb2.StackTrace()
 
 
 def registrations() -> Callable[[], Awaitable[None]]:

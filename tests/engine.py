@@ -18,13 +18,14 @@ from typing import Any
 
 import pulumi
 from google.protobuf import empty_pb2, json_format, struct_pb2
+from pulumi.runtime import resource as sdk
 from pulumi.runtime import rpc
-from pulumi.runtime.proto import engine_pb2, provider_pb2, resource_pb2
+from pulumi.runtime.proto import engine_pb2, provider_pb2, resource_pb2, source_pb2
 from pulumi.runtime.settings import Settings, configure
 from pulumi.runtime.stack import run_in_stack
 
 from clickhouse_byoc.infra.fixed.own_state import READ_STATE
-from clickhouse_byoc.infra.preview_speed import registrations, shorten_stack_traces
+from clickhouse_byoc.infra.preview_speed import registrations
 from tests.engine_outputs import computed_outputs
 
 UNKNOWN = rpc.UNKNOWN
@@ -151,7 +152,7 @@ def _run_isolated(
         )
     )
     pulumi.runtime.set_all_config(config, secret_config)
-    shorten_stack_traces()
+    sdk._get_stack_trace = source_pb2.StackTrace  # they are slow to take, and no test reads them
 
     async def call() -> None:
         answered = registrations()

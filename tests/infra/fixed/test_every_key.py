@@ -16,7 +16,6 @@ from clickhouse_byoc.infra.clouds import support_of
 from clickhouse_byoc.infra.config import AnyConfig, parse
 from clickhouse_byoc.infra.deploying import deploy
 from clickhouse_byoc.infra.fixed.guard import problems, refused_changes
-from clickhouse_byoc.infra.preview_speed import ignore
 from tests import engine_azure_outputs, engine_gcp_outputs
 from tests.engine import Run, run
 from tests.infra.config.documents import Document
@@ -59,9 +58,9 @@ UNSUPPORTED = {
 
 def deployed(config: AnyConfig) -> Run:
     create = support_of(config.cloud).onboard if config.is_onboarding else deploy
-    gc.disable()  # as in the program: collections and debug lines take half of a run's time
+    gc.disable()  # collections and debug lines take half of a run's time
     try:
-        with patch.object(pulumi.log, "debug", ignore):
+        with patch.object(pulumi.log, "debug", lambda *_, **__: None):
             return run(lambda: create(config), lookups=LOOKUPS, outputs=OUTPUTS)
     finally:
         gc.enable()
