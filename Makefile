@@ -30,6 +30,7 @@ down: venv
 	$(BYOC) local down
 
 machine:
+	@test -d clickhouse_byoc/local || { echo 'This needs symbolic links: git clone -c core.symlinks=true' >&2; exit 1; }
 	@$(PYTHON) -m clickhouse_byoc.local.machine
 
 check: venv

@@ -1,7 +1,6 @@
 """Files and addresses of the machine that runs an operation."""
 
 import os
-import pwd
 from collections.abc import Mapping
 from pathlib import Path
 from urllib.parse import urlsplit
@@ -9,8 +8,18 @@ from urllib.parse import urlsplit
 
 def expand_home(file: str, environment: Mapping[str, str]) -> Path:
     """Replaces ~ as a process with this environment does."""
-    home = environment.get("HOME") or pwd.getpwuid(os.getuid()).pw_dir
-    return Path(home, file[2:]) if file.startswith("~/") else Path(file).expanduser()
+    if not file.startswith("~/"):
+        return Path(file).expanduser()
+    return Path(environment.get("HOME") or default_home(environment), file[2:])
+
+
+def default_home(environment: Mapping[str, str]) -> str:
+    """Does not read this process's HOME, which the other process would not have."""
+    try:
+        import pwd
+    except ModuleNotFoundError:  # Windows
+        return environment.get("USERPROFILE") or str(Path.home())
+    return pwd.getpwuid(os.getuid()).pw_dir
 
 
 def is_on_this_machine(url: str) -> bool:

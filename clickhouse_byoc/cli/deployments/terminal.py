@@ -15,7 +15,8 @@ from clickhouse_byoc.operations.deployments.listener import Listener
 from clickhouse_byoc.operations.deployments.operation import Operation
 from clickhouse_byoc.operations.deployments.progress import Progress, Running
 
-SIGNALS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
+SIGNALS = [each for each in signal.Signals if each.name in ("SIGINT", "SIGTERM", "SIGHUP")]
+"""Windows has no SIGHUP."""
 MAX_NAMED = 5
 TITLES = {
     "up": "Deploying",

@@ -182,10 +182,12 @@ def local_authority() -> Path | None:
 @contextmanager
 def signals_as_interrupts() -> Iterator[None]:
     """A cancelled job and a closed terminal end the run as Ctrl-C does. `nohup` is respected."""
-    before = {number: signal.getsignal(number) for number in (signal.SIGTERM, signal.SIGHUP)}
+    hangups = [each for each in signal.Signals if each.name == "SIGHUP"]  # Windows has none
+    before = {number: signal.getsignal(number) for number in (signal.SIGTERM, *hangups)}
 
     def interrupt(number: int, frame: object) -> None:
-        signal.signal(signal.SIGHUP, signal.SIG_IGN)  # the terminal and the shell both send one
+        for hangup in hangups:
+            signal.signal(hangup, signal.SIG_IGN)  # the terminal and the shell both send one
         raise KeyboardInterrupt
 
     for number, handler in before.items():

@@ -10,6 +10,7 @@ from copy import deepcopy
 from pathlib import Path
 from typing import Any
 
+from clickhouse_byoc.common.this_machine import expand_home
 from clickhouse_byoc.errors import KubeconfigError
 
 KINDS = ("cluster", "user", "context")
@@ -40,10 +41,9 @@ def load_files(environment: Mapping[str, str], path: str | None) -> tuple[dict[s
 
 
 def candidate_files(environment: Mapping[str, str], path: str | None) -> list[Path]:
-    home = Path(environment.get("HOME") or environment.get("USERPROFILE") or Path.home())
     listed = [name for name in environment.get("KUBECONFIG", "").split(os.pathsep) if name]
     names = [path] if path else listed or ["~/.kube/config"]
-    return [home / name[2:] if name.startswith("~/") else Path(name) for name in names]
+    return [expand_home(name, environment) for name in names]
 
 
 def read_file(file: Path) -> dict[str, Any]:

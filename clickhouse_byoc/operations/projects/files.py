@@ -34,7 +34,7 @@ def create_project(folder: Path, name: str, cloud: str) -> str | None:
     for file, text in files(name, cloud).items():
         target = folder / file
         target.parent.mkdir(parents=True, exist_ok=True)
-        target.write_text(text, encoding="utf-8")
+        target.write_text(text, encoding="utf-8", newline="\n")
         if text.startswith("#!"):
             target.chmod(0o755)
     installed = distribution(DISTRIBUTION)
