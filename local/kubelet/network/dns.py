@@ -9,17 +9,21 @@ import asyncio
 import logging
 import struct
 from collections.abc import Callable
-from dataclasses import dataclass
-from ipaddress import IPv4Address
 from typing import cast
+
+from dns.asyncquery import udp
+from dns.exception import DNSException
+from dns.flags import Flag
+from dns.message import Message, from_wire, make_response
+from dns.rcode import Rcode
+from dns.rdatatype import RdataType
+from dns.rrset import from_text_list
 
 from clickhouse_byoc.local.kubelet.network.names_service import machine_nameservers
 
 log = logging.getLogger(__name__)
 TTL_S = 2
-A, AAAA, ANY, INTERNET = 1, 28, 255, 1
-NO_ERROR, SERVER_FAILURE, NO_SUCH_NAME = 0, 2, 3
-RESPONSE, AUTHORITATIVE, RECURSION_WANTED, RECURSION_TO_BE_HAD = 0x8000, 0x0400, 0x0100, 0x0080
+MAX_MESSAGE_BYTES = 65_535
 UPSTREAM_TIMEOUT_S = 2.0
 UPSTREAM_BACKOFF_S = 10.0
 DNS_PORT = 53
@@ -27,45 +31,28 @@ DNS_PORT = 53
 Lookup = Callable[[str], tuple[str, ...] | None]
 
 
-@dataclass(frozen=True, kw_only=True)
-class Question:
-    id: int
-    flags: int
-    name: str
-    kind: int
-    wire: bytes
-
-
-def read_question(message: bytes) -> Question | None:
-    """None for what is no ordinary question."""
+def read_question(message: bytes) -> Message | None:
+    """Returns None for anything but an ordinary question."""
     try:
-        number, flags, questions = struct.unpack_from("!HHH", message)
-        if flags & RESPONSE or questions != 1:
-            return None
-        labels, position = [], 12
-        while length := message[position]:
-            labels.append(message[position + 1 : position + 1 + length].decode("ascii"))
-            position += 1 + length
-        kind, _ = struct.unpack_from("!HH", message, position + 1)
-    except (struct.error, IndexError, UnicodeDecodeError):
+        question = from_wire(message)
+    except DNSException:
         return None
-    wire = message[12 : position + 5]
-    return Question(id=number, flags=flags, name=".".join(labels).lower(), kind=kind, wire=wire)
+    return None if question.flags & Flag.QR or len(question.question) != 1 else question
 
 
-def answer(question: Question, ips: tuple[str, ...] | None) -> bytes:
-    shown = ips if ips and question.kind in (A, ANY) else ()
-    code = NO_SUCH_NAME if ips is None else NO_ERROR
-    return header(question, code, len(shown)) + b"".join(
-        struct.pack("!HHHIH", 0xC00C, A, INTERNET, TTL_S, 4) + IPv4Address(ip).packed
-        for ip in shown
-    )
+def answer(question: Message, ips: tuple[str, ...] | None) -> bytes:
+    response = empty_response(question, Rcode.NXDOMAIN if ips is None else Rcode.NOERROR)
+    [asked] = question.question
+    if ips and asked.rdtype in (RdataType.A, RdataType.ANY):
+        response.answer.append(from_text_list(asked.name, TTL_S, "IN", "A", ips))
+    return response.to_wire(max_size=MAX_MESSAGE_BYTES, want_shuffle=False)
 
 
-def header(question: Question, code: int, answers: int) -> bytes:
-    flags = RESPONSE | AUTHORITATIVE | RECURSION_TO_BE_HAD | code
-    flags |= question.flags & RECURSION_WANTED
-    return struct.pack("!HHHHHH", question.id, flags, 1, answers, 0, 0) + question.wire
+def empty_response(question: Message, code: Rcode) -> Message:
+    response = make_response(question, recursion_available=True)
+    response.flags |= Flag.AA
+    response.set_rcode(code)
+    return response
 
 
 class DnsServer:
@@ -96,24 +83,25 @@ class DnsServer:
         question = read_question(message)
         if question is None:
             return None
-        found = self._lookup(question.name)
-        if found or f".{question.name}".endswith((f".{self._domain}", ".svc")):
+        name = question.question[0].name.to_text(omit_final_dot=True).lower()
+        found = self._lookup(name)
+        if found or f".{name}".endswith((f".{self._domain}", ".svc")):
             return answer(question, found)
         servers = machine_nameservers()
         if not servers:
             return answer(question, None)
-        return await self._pass_on(question, message, servers[0])
+        return await self._pass_on(question, servers[0])
 
-    async def _pass_on(self, question: Question, message: bytes, server: str) -> bytes:
+    async def _pass_on(self, question: Message, server: str) -> bytes:
         """A server that does not answer is spared for a while: its clients would wait in vain."""
         loop = asyncio.get_running_loop()
-        if loop.time() < self._spared_until_s:
-            return header(question, SERVER_FAILURE, 0)
-        try:
-            return await ask(server, message)
-        except (TimeoutError, OSError):
-            self._spared_until_s = loop.time() + UPSTREAM_BACKOFF_S
-            return header(question, SERVER_FAILURE, 0)
+        if loop.time() >= self._spared_until_s:
+            try:
+                response = await udp(question, server, UPSTREAM_TIMEOUT_S, DNS_PORT)
+                return response.wire or response.to_wire()
+            except (DNSException, OSError):
+                self._spared_until_s = loop.time() + UPSTREAM_BACKOFF_S
+        return empty_response(question, Rcode.SERVFAIL).to_wire()
 
     def _serve_datagram(
         self, transport: asyncio.DatagramTransport, message: bytes, sender: tuple[str, int]
@@ -157,31 +145,3 @@ class Datagrams(asyncio.DatagramProtocol):
     def datagram_received(self, data: bytes, addr: tuple[str, int]) -> None:
         if self._transport:
             self._handle(self._transport, data, addr)
-
-
-class Answer(asyncio.DatagramProtocol):
-    """Waits for the one datagram that comes back."""
-
-    def __init__(self) -> None:
-        self.received: asyncio.Future[bytes] = asyncio.get_running_loop().create_future()
-
-    def datagram_received(self, data: bytes, addr: tuple[str, int]) -> None:
-        if not self.received.done():
-            self.received.set_result(data)
-
-    def error_received(self, exc: Exception) -> None:
-        if not self.received.done():
-            self.received.set_exception(exc)
-
-
-async def ask(server: str, message: bytes) -> bytes:
-    loop = asyncio.get_running_loop()
-    transport, protocol = await loop.create_datagram_endpoint(
-        Answer, remote_addr=(server, DNS_PORT)
-    )
-    try:
-        transport.sendto(message)
-        async with asyncio.timeout(UPSTREAM_TIMEOUT_S):
-            return await protocol.received
-    finally:
-        transport.close()

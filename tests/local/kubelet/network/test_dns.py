@@ -86,3 +86,21 @@ def test_tcp_carries_several_questions():
         return codes
 
     assert asyncio.run(talk()) == [0, 3]
+
+
+def test_the_answer_of_the_machines_server_is_passed_back(monkeypatch):
+    async def talk():
+        upstream = DnsServer({"example.com": ("192.0.2.1",)}.get, "com")
+        with socket.socket() as probe:
+            probe.bind(("127.203.9.3", 0))
+            port = probe.getsockname()[1]
+        await upstream.listen("127.203.9.3", port)
+        module = "clickhouse_byoc.local.kubelet.network.dns"
+        monkeypatch.setattr(f"{module}.DNS_PORT", port)
+        monkeypatch.setattr(f"{module}.machine_nameservers", lambda: ["127.203.9.3"])
+        raw = await DnsServer(NAMES.get, "cluster.local").reply(question("example.com"))
+        upstream.close()
+        return raw
+
+    raw = asyncio.run(talk())
+    assert (struct.unpack_from("!H", raw)[0], socket.inet_ntoa(raw[-4:])) == (77, "192.0.2.1")
