@@ -5,8 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from lightkube.utils.quantity import parse_quantity
-
+from clickhouse_byoc.common.quantity import quantity
 from clickhouse_byoc.contract.moments import moment_from
 from clickhouse_byoc.contract.names import APP_LABEL, SERVICE_LABEL
 from clickhouse_byoc.controller.autoscaler.decision import OomKill
@@ -36,6 +35,6 @@ def crashes_of(pod: Mapping[str, Any]) -> Iterator[OomKill]:
     for status in (pod.get("status") or {}).get("containerStatuses") or ():
         for state in (status.get("state") or {}, status.get("lastState") or {}):
             ended = state.get("terminated") or {}
-            limit = parse_quantity(limits.get(status["name"]))
+            limit = quantity(limits.get(status["name"]) or 0)
             if ended.get("reason") == "OOMKilled" and ended.get("finishedAt") and limit:
                 yield OomKill(resident_bytes=int(limit), at=moment_from(ended["finishedAt"]))

@@ -7,9 +7,9 @@ import logging
 from collections.abc import Iterable, Iterator, Sequence
 from decimal import Decimal
 
+from clickhouse_byoc.common.quantity import quantity
 from clickhouse_byoc.local.kubelet.cluster.objects import Json
 from clickhouse_byoc.local.kubelet.cluster.reflector import Reflector
-from clickhouse_byoc.local.kubelet.model.quantity import parse_quantity
 from clickhouse_byoc.local.kubelet.nodes.growth import PodDemand, Pool, nodes_to_add
 from clickhouse_byoc.local.kubelet.nodes.keeper import NodeController
 
@@ -77,7 +77,7 @@ def requests_of(spec: Json) -> dict[str, Decimal]:
     def peak(resource: str) -> Decimal:
         def request(container: Json) -> Decimal:
             requests = container.get("resources", {}).get("requests", {})
-            return parse_quantity(requests.get(resource, 0))
+            return quantity(requests.get(resource, 0))
 
         sidecars = highest = Decimal(0)
         for container in spec.get("initContainers", ()):

@@ -6,8 +6,8 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from decimal import Decimal
 
+from clickhouse_byoc.common.quantity import quantity
 from clickhouse_byoc.local.kubelet.cluster.objects import Json
-from clickhouse_byoc.local.kubelet.model.quantity import parse_quantity
 from clickhouse_byoc.local.kubelet.nodes.node_spec import NodeSpec, Taint, node_labels
 
 ZONE = "topology.kubernetes.io/zone"
@@ -86,7 +86,7 @@ def fits(pod: PodDemand, node: NodeSpec, placed: Sequence[PodDemand]) -> bool:
         and all(tolerates(pod, taint) for taint in node.taints)
         and all(
             sum(each.requests.get(resource, 0) for each in together)
-            <= parse_quantity(node.allocatable.get(resource, 0))
+            <= quantity(node.allocatable.get(resource, 0))
             for resource in pod.requests
         )
     )

@@ -7,11 +7,11 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from decimal import Decimal
 
+from clickhouse_byoc.common.quantity import divide_rounding_up, quantity
 from clickhouse_byoc.local.kubelet.cluster.objects import Json
 from clickhouse_byoc.local.kubelet.errors import ConfigurationError
 from clickhouse_byoc.local.kubelet.model.container import Container
 from clickhouse_byoc.local.kubelet.model.pod import Pod
-from clickhouse_byoc.local.kubelet.model.quantity import divide_rounding_up, parse_quantity
 
 SUBSCRIPT = re.compile(r"metadata\.(labels|annotations)\['(.*)'\]")
 
@@ -74,7 +74,7 @@ def amount_of(
     container: Container, kind: str, resource: str, allocatable: Mapping[str, str]
 ) -> Decimal:
     if kind == "requests":
-        return parse_quantity(container.requests.get(resource, "0"))
+        return quantity(container.requests.get(resource, "0"))
     if kind != "limits":
         raise ConfigurationError(f"unsupported container resource : {kind}.{resource}")
-    return parse_quantity(container.limits.get(resource) or allocatable.get(resource) or "0")
+    return quantity(container.limits.get(resource) or allocatable.get(resource) or "0")

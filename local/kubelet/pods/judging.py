@@ -5,8 +5,8 @@ from __future__ import annotations
 import asyncio
 from pathlib import Path
 
+from clickhouse_byoc.common.quantity import whole_bytes
 from clickhouse_byoc.local.kubelet.model.pod import Pod
-from clickhouse_byoc.local.kubelet.model.quantity import whole_bytes
 from clickhouse_byoc.local.kubelet.pods.status import Verdict
 from clickhouse_byoc.local.kubelet.volumes.mounter import size_limits, used_bytes
 

@@ -7,7 +7,7 @@ import logging
 import time
 from collections.abc import Callable, Iterable
 
-from clickhouse_byoc.local.kubelet.model.quantity import whole_bytes
+from clickhouse_byoc.common.quantity import whole_bytes
 from clickhouse_byoc.local.kubelet.pods.slot import Slot
 from clickhouse_byoc.local.kubelet.runtime.usage import scan, tree, unreclaimable_bytes
 

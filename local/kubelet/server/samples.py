@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 
-from clickhouse_byoc.local.kubelet.model.quantity import whole_bytes
+from clickhouse_byoc.common.quantity import whole_bytes
 from clickhouse_byoc.local.kubelet.pods.worker import PodWorker
 from clickhouse_byoc.local.kubelet.runtime.usage import Usage, scan, usage
 

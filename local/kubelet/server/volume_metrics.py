@@ -11,9 +11,9 @@ from pathlib import Path
 
 from aiohttp import web
 
+from clickhouse_byoc.common.quantity import whole_bytes
 from clickhouse_byoc.local.kubelet.errors import MountError
 from clickhouse_byoc.local.kubelet.model.pod import Pod
-from clickhouse_byoc.local.kubelet.model.quantity import whole_bytes
 from clickhouse_byoc.local.kubelet.pods.manager import PodManager
 from clickhouse_byoc.local.kubelet.volumes.claims import Claims
 from clickhouse_byoc.local.kubelet.volumes.mounter import claim_name, used_bytes

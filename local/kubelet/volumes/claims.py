@@ -8,12 +8,12 @@ import shutil
 from collections.abc import Callable
 from pathlib import Path
 
+from clickhouse_byoc.common.quantity import quantity
 from clickhouse_byoc.local.kubelet.cluster.client import MERGE, Client
 from clickhouse_byoc.local.kubelet.cluster.events import Event, Kind, Recorder, Reference
 from clickhouse_byoc.local.kubelet.cluster.objects import Json, uid_of
 from clickhouse_byoc.local.kubelet.cluster.reflector import Change, Reflector
 from clickhouse_byoc.local.kubelet.errors import ApiError, ApiUnreachableError, MountError
-from clickhouse_byoc.local.kubelet.model.quantity import parse_quantity
 
 log = logging.getLogger(__name__)
 PROVISIONERS = {
@@ -125,7 +125,7 @@ class Claims:
         wanted = claim["spec"]["resources"]["requests"]["storage"]
         present = (claim["status"].get("capacity") or {}).get("storage", "0")
         volume = self.volumes.get(claim["spec"]["volumeName"])
-        if parse_quantity(wanted) <= parse_quantity(present) or volume is None:
+        if quantity(wanted) <= quantity(present) or volume is None:
             return
         if not is_ours(volume):
             return

@@ -12,7 +12,7 @@ import base64
 from collections.abc import Mapping
 from typing import Any
 
-from clickhouse_byoc.local.kubelet.model.quantity import parse_quantity
+from clickhouse_byoc.common.quantity import quantity
 from clickhouse_byoc.local.plugins.kubernetes.discovery import ObjectKind
 from clickhouse_byoc.local.plugins.provider import Props, contains_unknown
 
@@ -78,7 +78,7 @@ def is_zero(value: Any) -> bool:
 
 def same_quantity(one: Any, other: Any) -> bool:
     try:
-        return parse_quantity(one) == parse_quantity(other)
+        return quantity(one) == quantity(other)
     except ValueError:
         return False
 

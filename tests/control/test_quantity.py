@@ -2,9 +2,9 @@ from decimal import Decimal
 
 import pytest
 
-from clickhouse_byoc.local.kubelet.model.quantity import (
+from clickhouse_byoc.common.quantity import (
     divide_rounding_up,
-    parse_quantity,
+    quantity,
     whole_bytes,
 )
 
@@ -14,6 +14,7 @@ AMOUNTS = {
     "4Gi": Decimal(4 * 2**30),
     "1.5Ki": Decimal(1536),
     "1e3": Decimal(1000),
+    "2Pi": Decimal(2**51),
     "3k": Decimal(3000),
     "100n": Decimal("1e-7"),
 }
@@ -21,13 +22,13 @@ AMOUNTS = {
 
 @pytest.mark.parametrize(("text", "amount"), AMOUNTS.items(), ids=AMOUNTS.keys())
 def test_a_quantity_is_read_exactly(text, amount):
-    assert parse_quantity(text) == amount
+    assert quantity(text) == amount
 
 
-@pytest.mark.parametrize("text", ["", "4 Gi", "Gi", "4gi", "4GiB"])
+@pytest.mark.parametrize("text", ["", "4 Gi", "Gi", "4gi", "4GiB", "1.2.3"])
 def test_what_is_no_quantity_is_refused(text):
     with pytest.raises(ValueError, match="is not a quantity such as"):
-        parse_quantity(text)
+        quantity(text)
 
 
 def test_parts_of_a_byte_are_rounded_up():
@@ -46,4 +47,4 @@ DIVISIONS = {
 @pytest.mark.parametrize(("given", "shown"), DIVISIONS.items(), ids=map(str, DIVISIONS))
 def test_a_resource_field_is_shown_in_whole_divisors(given, shown):
     amount, divisor = given
-    assert divide_rounding_up(parse_quantity(amount), divisor) == shown
+    assert divide_rounding_up(quantity(amount), divisor) == shown
