@@ -15,11 +15,11 @@ from clickhouse_byoc.clouds.azure.identity import (
     CredentialError,
     transport,
 )
+from clickhouse_byoc.common.http_statuses import TRANSIENT_STATUSES
 from clickhouse_byoc.infra.environment import Environment
 
 Document = Mapping[str, Any]
 TIMEOUT = httpx.Timeout(30, connect=5)
-BUSY = (429, 500, 502, 503, 504)
 MAX_ATTEMPTS = 4
 MAX_PAUSE_S = 30
 API_VERSIONS = {
@@ -105,7 +105,7 @@ class Arm:
                 answer = self.http.request(method, target, json=body, headers=headers)
             except httpx.HTTPError as error:
                 raise ArmError(f"{self.http.base_url.host} did not respond: {error}") from error
-            if answer.status_code not in BUSY or attempt == MAX_ATTEMPTS:
+            if answer.status_code not in TRANSIENT_STATUSES or attempt == MAX_ATTEMPTS:
                 break
             asked = answer.headers.get("Retry-After", "")
             self.pause(min(int(asked) if asked.isdigit() else 0.3 * 2**attempt, MAX_PAUSE_S))

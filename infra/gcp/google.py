@@ -9,6 +9,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from clickhouse_byoc.common.http_statuses import TRANSIENT_STATUSES
 from clickhouse_byoc.common.this_machine import expand_home
 from clickhouse_byoc.infra.environment import Environment
 
@@ -30,7 +31,6 @@ ENDPOINTS = {
 """By service: its name in GOOGLE_..._CUSTOM_ENDPOINT, which the Pulumi provider reads too."""
 USER_FILE = "application_default_credentials.json"
 MACHINE_NAME = Path("/sys/class/dmi/id/product_name")
-BUSY = (429, 500, 502, 503, 504)
 LOG_IN = (
     "log in with `gcloud auth application-default login`, or set GOOGLE_APPLICATION_CREDENTIALS"
 )
@@ -109,7 +109,7 @@ def session_of(credentials: Any) -> Any:
         total=3,
         connect=0,
         read=0,
-        status_forcelist=BUSY,
+        status_forcelist=TRANSIENT_STATUSES,
         allowed_methods=None,
         backoff_factor=0.3,
         raise_on_status=False,

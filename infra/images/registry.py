@@ -16,6 +16,7 @@ from requests.adapters import HTTPAdapter
 from requests.utils import parse_dict_header
 from urllib3.util.retry import Retry
 
+from clickhouse_byoc.common.http_statuses import TRANSIENT_STATUSES
 from clickhouse_byoc.infra.images.login import login
 from clickhouse_byoc.infra.images.manifest import (
     KINDS,
@@ -29,11 +30,10 @@ from clickhouse_byoc.infra.images.reference import DOCKER_HUB, Reference
 HUB_HOST = "registry-1.docker.io"
 TIMEOUT_S, SHORT_TIMEOUT_S = 60, 10
 CHUNK_BYTES = 1 << 20
-TRANSIENT = (429, 500, 502, 503, 504)
 RETRIES = Retry(
     total=4,
     backoff_factor=1,
-    status_forcelist=TRANSIENT,
+    status_forcelist=TRANSIENT_STATUSES,
     allowed_methods=None,  # all but the upload of a blob, which does not use this
     raise_on_status=False,
 )
@@ -112,7 +112,11 @@ class Repository:
             answer.raise_for_status()
         except requests.RequestException as error:
             status = None if error.response is None else error.response.status_code
-            may_pass = status in (None, HTTPStatus.UNAUTHORIZED, *TRANSIENT)  # a token can expire
+            may_pass = status in (
+                None,
+                HTTPStatus.UNAUTHORIZED,
+                *TRANSIENT_STATUSES,
+            )  # a token can expire
             problem = f"{self.reference.registry}/{self.reference.repository}: {reason(error)}"
             raise (TransferInterruptedError if may_pass else ImageError)(problem) from error
 

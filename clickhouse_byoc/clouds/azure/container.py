@@ -14,9 +14,9 @@ from xml.etree import ElementTree
 import httpx
 
 from clickhouse_byoc.clouds.azure.endpoints import BLOB, child_url
-from clickhouse_byoc.clouds.azure.identity import BUSY
 from clickhouse_byoc.clouds.azure.rest import Api, AzureCallError
 from clickhouse_byoc.clouds.data_bucket import ListedObject
+from clickhouse_byoc.common.http_statuses import TRANSIENT_STATUSES
 
 MAX_BATCH, MAX_PAGE = 256, 5000
 """Limits of Blob Storage."""
@@ -115,7 +115,9 @@ class Container:
         for first in range(0, len(keys), MAX_BATCH):
             failed = self.delete_batch(keys[first : first + MAX_BATCH])
             for pause_s in self.api.pauses_s:
-                if failed and all(int(status[:3]) in BUSY for status in failed.values()):
+                if failed and all(
+                    int(status[:3]) in TRANSIENT_STATUSES for status in failed.values()
+                ):
                     time.sleep(pause_s)
                     failed = self.delete_batch(list(failed))
             for key, status in failed.items():

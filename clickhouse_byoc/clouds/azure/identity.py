@@ -21,6 +21,7 @@ from urllib.parse import urlencode
 from urllib.request import HTTPSHandler, ProxyHandler, Request, build_opener
 
 from clickhouse_byoc.clouds.azure.endpoints import AUTHORITY, endpoint
+from clickhouse_byoc.common.http_statuses import TRANSIENT_STATUSES
 
 STORAGE_SCOPE = "https://storage.azure.com/.default"
 VAULT_SCOPE = "https://vault.azure.net/.default"
@@ -30,7 +31,6 @@ CLUSTER_SCOPE = "6dae42f8-4368-4678-94ff-3960e28e3630/.default"
 EXCHANGE_AUDIENCE = "api://AzureADTokenExchange"
 MANAGED_IDENTITY = "http://169.254.169.254/metadata/identity/oauth2/token"
 JWT_BEARER = "urn:ietf:params:oauth:client-assertion-type:jwt-bearer"
-BUSY = (429, 500, 502, 503, 504)
 PAUSES_S = (0.3, 1.0)
 REQUEST_TIMEOUT_S, AZ_TIMEOUT_S = 10, 60
 RENEW_BEFORE = timedelta(minutes=5)
@@ -188,7 +188,7 @@ def fetch(
             with opener.open(request, timeout=REQUEST_TIMEOUT_S) as response:
                 return json.load(response)
         except HTTPError as error:
-            problem, passes = refusal(error), error.code in BUSY
+            problem, passes = refusal(error), error.code in TRANSIENT_STATUSES
         except (OSError, http.client.HTTPException) as error:
             problem, passes = str(error) or type(error).__name__, True
         if pause_s is None or not passes:

@@ -13,7 +13,8 @@ from typing import Any
 
 import httpx
 
-from clickhouse_byoc.clouds.azure.identity import BUSY, STORAGE_SCOPE, Credential, CredentialError
+from clickhouse_byoc.clouds.azure.identity import STORAGE_SCOPE, Credential, CredentialError
+from clickhouse_byoc.common.http_statuses import TRANSIENT_STATUSES
 
 STORAGE_VERSION = "2023-11-03"
 TIMEOUT = httpx.Timeout(30, connect=5)
@@ -53,7 +54,9 @@ class Api:
             try:
                 return self.call_once(method, url, headers or {}, request)
             except AzureCallError as error:
-                if error.status not in BUSY and not isinstance(error.__cause__, httpx.HTTPError):
+                if error.status not in TRANSIENT_STATUSES and not isinstance(
+                    error.__cause__, httpx.HTTPError
+                ):
                     raise
             time.sleep(pause_s)
         return self.call_once(method, url, headers or {}, request)

@@ -12,11 +12,13 @@ from requests.adapters import HTTPAdapter
 from urllib3.util.retry import Retry
 
 from clickhouse_byoc.clouds.gcp.endpoints import endpoint
+from clickhouse_byoc.common.http_statuses import TRANSIENT_STATUSES
 
 TIMEOUT_S = (3, 10)
 """Timeouts for connecting and for each response."""
-BUSY = (429, 500, 502, 503, 504)
-RETRIES = Retry(total=3, backoff_factor=0.3, status_forcelist=BUSY, allowed_methods=None)
+RETRIES = Retry(
+    total=3, backoff_factor=0.3, status_forcelist=TRANSIENT_STATUSES, allowed_methods=None
+)
 CredentialsOf = Callable[[], Credentials]
 
 
