@@ -97,15 +97,6 @@ def forbid_value(path: str, says: str) -> Check:
     return check
 
 
-def forbid_resource(says: str) -> Check:
-    """No resource of this type at all."""
-
-    def check(props: Props) -> Iterator[str]:
-        yield says
-
-    return check
-
-
 def each(path: str, check_one: Callable[[Any], Iterator[str]]) -> Check:
     """Every element of the list at `path`."""
 

@@ -21,7 +21,7 @@ app = typer.Typer(
     add_completion=False,
 )
 
-FAILED, BAD_CONFIG = 1, 2
+FAILED = 1
 FIELDS = ("area", "subject", "outcome", "found", "remedy")
 MARKS = {"ok": "[green]ok[/]", "problem": "[red]problem[/]", "unknown": "[yellow]unknown[/]"}
 

@@ -31,12 +31,6 @@ def profiles(largest_gib: int) -> tuple[Profile, ...]:
     return tuple(Profile(cpus=cpus) for cpus in sizes)
 
 
-def profile_named(name: str) -> Profile | None:
-    prefix, _, cpus = name.rpartition("-")
-    profile = Profile(cpus=int(cpus)) if cpus.isdecimal() else None
-    return profile if profile is not None and profile.name == f"{prefix}-{cpus}" else None
-
-
 def largest_on(cpu_millicores: int, memory_bytes: int) -> int:
     """GiB of the largest replica that fits into a node's allocatable resources, next to the pods
     that run on every node."""

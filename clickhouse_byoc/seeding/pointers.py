@@ -9,7 +9,6 @@ import os
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass
-from pathlib import Path
 
 VERSION = 5
 """The first version in which keys are complete. Earlier ones are relative to a disk's prefix."""
@@ -81,16 +80,6 @@ def links_offset(pointer: Pointer) -> int:
 
 def total_bytes(objects: tuple[StoredObject, ...]) -> int:
     return sum(each.size_bytes for each in objects)
-
-
-def walk_pointers(folder: Path) -> Iterator[tuple[str, Pointer]]:
-    """Every file below the folder, by its relative path. A file that cannot be read or parsed is an
-    error, as is a missing folder: an incomplete answer must not look like a complete one."""
-    for path in walk_files(str(folder)):
-        try:
-            yield os.path.relpath(path, folder), parse_pointer(Path(path).read_bytes())
-        except PointerError as error:
-            raise PointerError(f"{path} is not a known pointer: {error}") from error
 
 
 def walk_files(folder: str) -> Iterator[str]:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
-from pathlib import Path
 
 from clickhouse_byoc.infra.images.layer import Layer
 from clickhouse_byoc.infra.images.layout import Layout
@@ -33,17 +32,6 @@ class Base:
 
     manifest: Json = field(default_factory=dict)
     config: Json = field(default_factory=dict)
-
-
-def write_image(
-    root: Path, layout: Path, *, name: str, settings: Settings, architecture: str = "amd64"
-) -> str:
-    """Creates an image with one layer from the folder that becomes / in containers, and returns
-    its digest. `tar -C LAYOUT -c .` creates an archive that containerd and podman can load."""
-    target = Layout(layout).create()
-    image = made_image(target, Base(), [target.put_layer(root)], settings, architecture)
-    target.put_manifest(name, image)
-    return image.digest
 
 
 def made_image(

@@ -5,7 +5,7 @@ from enum import StrEnum
 
 PROBES = (b"/ping", b"/replicas_status")
 METHODS = (b"GET", b"POST", b"PUT", b"HEAD", b"OPTIONS", b"DELETE", b"PATCH")
-MAX_METHOD_BYTES, MAX_PATH_BYTES = 8, 256
+MAX_PATH_BYTES = 256
 NATIVE_HELLO = 0
 MAX_CLIENT_NAME_BYTES = 100
 MYSQL_HEADER_BYTES, MYSQL_LOGIN_BYTES = 4, range(33, 4097)

@@ -7,7 +7,6 @@ from typing import Any, Literal
 
 from alembic import command
 from alembic.config import Config
-from alembic.script import ScriptDirectory
 from sqlalchemy import Connection, DateTime, text
 
 from clickhouse_byoc.server.database.database import Database
@@ -24,11 +23,6 @@ def upgrade(database: Database) -> None:
         if connection.dialect.name == "postgresql":
             connection.execute(text("SELECT pg_advisory_xact_lock(:number)"), {"number": LOCK})
         command.upgrade(configuration(connection), "head")
-
-
-def head_revision() -> str | None:
-    """The revision that this release needs."""
-    return ScriptDirectory(str(FOLDER)).get_current_head()
 
 
 def configuration(connection: Connection) -> Config:

@@ -62,9 +62,6 @@ class PodManager:
                 return worker
         return None
 
-    def on_node(self, node: str) -> list[PodWorker]:
-        return [worker for worker in self.workers if worker.pod.node == node]
-
     def claims_changed(self) -> None:
         """A claim has been bound: pods that wait for their volumes can go on."""
         for worker in self.workers:

@@ -1,6 +1,6 @@
 import pytest
 
-from clickhouse_byoc.scaling.profiles import largest_on, profile_named, profiles
+from clickhouse_byoc.scaling.profiles import largest_on, profiles
 
 GIB = 1024**3
 SIZES = {
@@ -15,11 +15,6 @@ SIZES = {
 @pytest.mark.parametrize(("largest_gib", "expected"), SIZES.values(), ids=SIZES.keys())
 def test_profiles_of_nodes(largest_gib: int, expected: list[int]) -> None:
     assert [each.memory_gib for each in profiles(largest_gib)] == expected
-
-
-def test_a_profile_is_found_by_its_name() -> None:
-    assert [profile_named(each.name) for each in profiles(356)] == list(profiles(356))
-    assert profile_named("v1-highmem-byoc-4") is profile_named("v1-standard-byoc-x") is None
 
 
 def test_a_node_keeps_room_for_its_own_pods() -> None:

@@ -26,7 +26,7 @@ from clickhouse_byoc.seeding.pointers import (
     StoredObject,
     parse_pointer,
     render_pointer,
-    walk_pointers,
+    walk_files,
 )
 from clickhouse_byoc.seeding.registration import Schema, SourceTable, definitions_to_write
 from clickhouse_byoc.seeding.unpacking import SHARED_LINKS, unpack
@@ -285,3 +285,8 @@ def test_the_server_creates_all_but_shared_tables_and_dictionaries_itself() -> N
         "map": DEFINITION.replace(b"ReplicatedMergeTree", b"KeeperMap"),
     }
     assert list(definitions_to_write(definitions, [TABLE])) == ["t", "d"]
+
+
+def walk_pointers(folder: Path) -> list[tuple[str, Pointer]]:
+    files = map(Path, walk_files(str(folder)))
+    return [(str(file.relative_to(folder)), parse_pointer(file.read_bytes())) for file in files]

@@ -8,7 +8,7 @@ from clickhouse_byoc.seeding.pointers import (
     StoredObject,
     parse_pointer,
     render_pointer,
-    walk_pointers,
+    walk_files,
 )
 
 KEY = "ch-s3-lake-0a1b2c3d/replicas/a/xzn/qqpacqqrammewwngrybphycgtthmj"
@@ -50,9 +50,6 @@ def test_anything_else_is_refused(content: bytes) -> None:
 def test_a_walk_is_complete_or_fails(tmp_path: Path) -> None:
     (tmp_path / "part" / "p.proj").mkdir(parents=True)
     (tmp_path / "part" / "p.proj" / "count.txt").write_bytes(FROZEN)
-    assert dict(walk_pointers(tmp_path)) == {"part/p.proj/count.txt": parse_pointer(FROZEN)}
-    (tmp_path / "part" / "data.bin").write_bytes(b"6\n")
-    with pytest.raises(PointerError, match=r"part/data\.bin is not a known pointer: .* '6'"):
-        list(walk_pointers(tmp_path))
+    assert list(walk_files(str(tmp_path))) == [f"{tmp_path}/part/p.proj/count.txt"]
     with pytest.raises(FileNotFoundError):
-        list(walk_pointers(tmp_path / "missing"))
+        list(walk_files(str(tmp_path / "missing")))

@@ -9,16 +9,17 @@ import tempfile
 from pathlib import Path
 
 from alembic import command
+from alembic.script import ScriptDirectory
 
 from clickhouse_byoc.server.database.database import Database
-from clickhouse_byoc.server.database.upgrade import FOLDER, configuration, head_revision, upgrade
+from clickhouse_byoc.server.database.upgrade import FOLDER, configuration, upgrade
 
 
 def main(message: str) -> None:
     with tempfile.TemporaryDirectory() as folder:
         database = Database(f"sqlite:///{Path(folder, 'server.db')}")
         upgrade(database)
-        number = int(head_revision() or 0) + 1
+        number = int(ScriptDirectory(str(FOLDER)).get_current_head() or 0) + 1
         with database.writing.begin() as connection:
             config = configuration(connection)
             config.set_main_option("file_template", "%%(rev)s_%%(slug)s")

@@ -10,8 +10,9 @@ from typing import Any
 
 import pytest
 
-from clickhouse_byoc.infra.images.image import Base, Settings, made_image, write_image
+from clickhouse_byoc.infra.images.image import Base, Settings, made_image
 from clickhouse_byoc.infra.images.layout import Layout
+from tests.infra.images.small_image import write_image
 
 SETTINGS = Settings(user="10001:10001", env={"PYTHONPATH": "/app"}, command=("python",))
 NAME = "clickhouse-byoc/control:0.1.0"

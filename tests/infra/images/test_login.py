@@ -14,7 +14,7 @@ from moto import mock_aws
 
 from clickhouse_byoc.infra.aws.ecr import ensure_repository
 from clickhouse_byoc.infra.images.copying import copy
-from clickhouse_byoc.infra.images.image import Settings, write_image
+from clickhouse_byoc.infra.images.image import Settings
 from clickhouse_byoc.infra.images.layout import Layout
 from clickhouse_byoc.infra.images.login import Login, login
 from clickhouse_byoc.infra.images.manifest import ImageError
@@ -22,6 +22,7 @@ from clickhouse_byoc.infra.images.reference import parse
 from clickhouse_byoc.infra.images.registry import Repository
 from clickhouse_byoc.local.pki import Authority, write_pair
 from tests.infra.images.registry_server import registry
+from tests.infra.images.small_image import write_image
 
 HASHED = "ci:$2b$04$ITaTnklG/u0xAgaz7kiMaODNLqAqju3yxY3awAW/WbOrt5mqvg.7m"
 """The user ci with the password secret, as htpasswd writes them."""

@@ -15,7 +15,7 @@ from clickhouse_byoc.components.kubernetes.release import VERSION
 from clickhouse_byoc.infra.config import parse as configured
 from clickhouse_byoc.infra.images.control_image import settings
 from clickhouse_byoc.infra.images.copying import copy
-from clickhouse_byoc.infra.images.image import Settings, write_image
+from clickhouse_byoc.infra.images.image import Settings
 from clickhouse_byoc.infra.images.layout import Layout
 from clickhouse_byoc.infra.images.reference import parse
 from clickhouse_byoc.infra.images.registry import Repository
@@ -23,6 +23,7 @@ from clickhouse_byoc.infra.preflight.account_check import CheckResult, Outcome
 from clickhouse_byoc.infra.preflight.images import check_images, problem_before_up
 from tests.infra.config.documents import GOOD, ONBOARDING, Document
 from tests.infra.config.gcp_documents import GOOD_GCP
+from tests.infra.images.small_image import write_image
 
 POOLS = GOOD["cluster"]["nodePools"]
 X86 = {"nodePools": [{**pool, "instanceTypes": ["m6i.xlarge"]} for pool in POOLS]}

@@ -13,11 +13,12 @@ from urllib.parse import parse_qs, urlsplit
 import pytest
 
 from clickhouse_byoc.infra.images import copying
-from clickhouse_byoc.infra.images.image import Settings, write_image
+from clickhouse_byoc.infra.images.image import Settings
 from clickhouse_byoc.infra.images.layout import Layout
 from clickhouse_byoc.infra.images.manifest import ImageError, digest_of
 from clickhouse_byoc.infra.images.reference import parse
 from clickhouse_byoc.infra.images.registry import Repository
+from tests.infra.images.small_image import write_image
 
 HANG_UP = 0
 
