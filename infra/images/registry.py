@@ -112,11 +112,8 @@ class Repository:
             answer.raise_for_status()
         except requests.RequestException as error:
             status = None if error.response is None else error.response.status_code
-            may_pass = status in (
-                None,
-                HTTPStatus.UNAUTHORIZED,
-                *TRANSIENT_STATUSES,
-            )  # a token can expire
+            # A token can expire during an upload.
+            may_pass = status in (None, HTTPStatus.UNAUTHORIZED, *TRANSIENT_STATUSES)
             problem = f"{self.reference.registry}/{self.reference.repository}: {reason(error)}"
             raise (TransferInterruptedError if may_pass else ImageError)(problem) from error
 
