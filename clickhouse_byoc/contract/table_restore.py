@@ -57,6 +57,8 @@ class TableRestore:
     message: str = ""
     waiting_for: str = ""
     """What keeps the step from being taken. It is tried until that ends."""
+    statement_sent: bool = False
+    """The replica has accepted the RESTORE of this step."""
     attempt: int = 1
     replica: str = ""
     tables: tuple[str, ...] = ()
@@ -76,7 +78,7 @@ class TableRestore:
         return self.step in (Step.DONE, Step.FAILED)
 
     def at(self, step: Step, message: str = "") -> "TableRestore":
-        return replace(self, step=step, message=message)
+        return replace(self, step=step, message=message, statement_sent=False)
 
 
 def parse_request(text: str) -> TableRequest | None:
@@ -107,6 +109,7 @@ def recorded_tables(warehouse: ReadOnlyDocument) -> TableRestore | None:
         views=tuple(status["views"]),
         skipped=tuple(status["skipped"]),
         waiting_for=status["waitingFor"],
+        statement_sent=status.get("statementSent", False),
         read_bytes=status["readBytes"],
         total_bytes=status["totalBytes"],
         started_at=optional_moment(status.get("startedAt")),
@@ -136,6 +139,7 @@ def table_restore_status(restore: TableRestore) -> Document:
         "step": restore.step.value,
         "message": restore.message,
         "waitingFor": restore.waiting_for,
+        "statementSent": restore.statement_sent,
         "attempt": restore.attempt,
         "replica": restore.replica,
         "tables": list(restore.tables),

@@ -6,6 +6,7 @@ from clickhouse_byoc.contract.schemas.parts import (
     listing,
     moment,
     record,
+    switch,
     text,
     values_of,
 )
@@ -19,6 +20,7 @@ TABLE_RESTORE_STATUS = record(
         "step": choice("Current step.", values_of(Step)),
         "message": text("Details of the step, or why it has failed."),
         "waitingFor": text("What keeps the step from being taken."),
+        "statementSent": switch("The replica has accepted the RESTORE of this step."),
         "attempt": integer("Number of the attempt to copy the rows."),
         "replica": text("Replica that reads the backup."),
         "tables": listing("Tables with rows, as the backup names them.", NAME, MAX_OBJECTS),

@@ -73,7 +73,6 @@ class TableSteps:
             except RejectedError as error:
                 why = first_line(without_secrets(str(error), found[table]))
                 raise RefusedError(f"could not create {table}: {why}") from None
-            self.run(plan.set_merges(request.new_database, draft, stopped=True))
         total = sum(each.bytes for each in plan.figures_in(state, source.figures))
         following = Step.COPYING if state.tables else Step.VIEWS
         return replace(state, replica=self.peer.rid, total_bytes=total).at(following)
@@ -106,15 +105,16 @@ class TableSteps:
         if self.peer.rid != state.replica:
             return retry(state, f"replica {state.replica} no longer serves")
         found = self.rows(plan.progress(plan.operation_id(state)))
-        if not found and state.message:
+        if not found and state.statement_sent:
             return retry(state, f"replica {state.replica} was restarted")
         if not found:
             files = self.source().files
             try:
+                self.set_merges(state, stopped=True)
                 self.run(plan.restore_rows(state, files.place.disk, files.path))
             except RejectedError as error:
                 return retry(state, first_line(str(error)))
-            return state.at(Step.COPYING, f"on replica {state.replica}")
+            return replace(state, statement_sent=True, message=f"on replica {state.replica}")
         state = replace(state, read_bytes=found[0]["bytes_read"])
         if found[0]["status"] == RUNNING:
             return state
@@ -139,7 +139,13 @@ class TableSteps:
             [row] = self.sql.rows(self.login, peer.address, plan.complete_drafts(state))
             if row["drafts"] < len(drafts):
                 return state.at(Step.REPLICATING, f"replica {peer.rid} is fetching the rows")
+        self.set_merges(state, stopped=False)
         return state.at(Step.RENAMING)
+
+    def set_merges(self, state: TableRestore, *, stopped: bool) -> None:
+        """Only for the steps that run on the recorded replica. Any other can take the next ones."""
+        for draft in plan.drafts_of(state).values():
+            self.run(plan.set_merges(state.request.new_database, draft, stopped=stopped))
 
     def rename(self, state: TableRestore) -> TableRestore:
         request, existing = state.request, self.existing_names(state)
@@ -149,7 +155,6 @@ class TableSteps:
             raise RefusedError(f"the draft of {lost[0]} was dropped")
         refuse_taken_names(state, list(left), existing, restored=done)
         for table, draft in left.items():
-            self.run(plan.set_merges(request.new_database, draft, stopped=False))
             self.run(rename_table(request.new_database, draft, request.new_name(table)[1]))
         return state.at(Step.VIEWS) if state.views else self.finish(state)
 
@@ -157,12 +162,14 @@ class TableSteps:
         """It is tried once, because a materialized view takes new rows as soon as it exists."""
         found = self.rows(plan.progress(plan.operation_id(state, of_views=True)))
         try:
-            if not found and not state.message:
+            if not found and not state.statement_sent:
                 files, names = self.source().files, [e.table for e in self.definitions(state)]
                 statement = plan.restore_views(state, names, files.place.disk, files.path)
                 settings = SqlBackups(self.sql).creation_settings(self.login, self.peer)
                 self.sql.run(self.login, self.peer.address, statement, settings)
-                return replace(state, replica=self.peer.rid).at(Step.VIEWS, "creating them")
+                return replace(
+                    state, replica=self.peer.rid, statement_sent=True, message="creating them"
+                )
         except (RejectedError, RefusedError) as error:
             found = [{"status": "", "error": str(error)}]
         row = found[0] if found else {"status": "", "error": "the replica was restarted"}
@@ -186,7 +193,7 @@ class TableSteps:
 
     def drop_drafts(self, state: TableRestore, keep: Iterable[str] = ()) -> None:
         """Only the tables with the id of this request. The backup still has their rows."""
-        database, prefix = state.request.new_database, f"{plan.DRAFT_PREFIX}{state.request.id}_"
+        database, prefix = state.request.new_database, plan.request_prefix(state.request)
         if [row["engine"] for row in self.rows(plan.database_engine(database))] == ["Replicated"]:
             for name in sorted(self.existing_names(state) - set(keep)):
                 if name.startswith(prefix):

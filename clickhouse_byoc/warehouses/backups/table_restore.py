@@ -14,7 +14,7 @@ from clickhouse_byoc.sql.databases import on_all_replicas
 from clickhouse_byoc.sql.definition import Definition
 from clickhouse_byoc.warehouses.backups.inactive_objects import create_rewritten
 from clickhouse_byoc.warehouses.backups.isolation import FORWARDING, MATERIALIZED_VIEW, READING
-from clickhouse_byoc.warehouses.backups.statements import restore
+from clickhouse_byoc.warehouses.backups.statements import PARTS, restore
 from clickhouse_byoc.warehouses.server.sharing_statements import replicated_definition, table_in
 from clickhouse_byoc.warehouses.server.statements import identifier, literal
 
@@ -41,15 +41,16 @@ def with_plan(
     database."""
     found = [each for each in found if not each.table.startswith(OWN_PREFIX)]
     tables = [each for each in found if each.kind == "TABLE" and each.engine.endswith("MergeTree")]
-    free = [each for each in found if state.request.new_name(each.table)[1] not in existing]
-    targets = {e.key for e in free if e in tables or e.engine in WITHOUT_STORED_ROWS}
+    with_rows = {each.key for each in tables}
+    free = {each.key for each in found if state.request.new_name(each.table)[1] not in existing}
+    targets = free & (with_rows | {e.key for e in found if e.engine in WITHOUT_STORED_ROWS})
     if state.request.source == state.request.target:  # the original view is gone
         outside = {each.target for each in found} - {each.key for each in found}
         targets |= {key for key in outside if key}
     reasons = {
-        each.table: obstacle_for(each, targets) if each in free else "the name is taken"
+        each.table: obstacle_for(each, targets) if each.key in free else "the name is taken"
         for each in found
-        if each not in tables
+        if each.key not in with_rows
     }
     return replace(
         state,
@@ -76,8 +77,16 @@ def obstacle_for(each: Definition, targets: Collection[tuple[str, str]]) -> str:
 
 def drafts_of(state: TableRestore) -> dict[str, str]:
     """Returns the name of each table's draft."""
-    prefix = f"{DRAFT_PREFIX}{state.request.id}_{state.attempt}_"
-    return {table: f"{prefix}{number}" for number, table in enumerate(state.tables)}
+    return {table: f"{attempt_prefix(state)}{number}" for number, table in enumerate(state.tables)}
+
+
+def attempt_prefix(state: TableRestore) -> str:
+    return f"{request_prefix(state.request)}{state.attempt}_"
+
+
+def request_prefix(request: TableRequest) -> str:
+    """The drafts of all attempts start with it."""
+    return f"{DRAFT_PREFIX}{request.id}_"
 
 
 def operation_id(state: TableRestore, of_views: bool = False) -> str:
@@ -108,7 +117,8 @@ def create_draft(original: Definition, database: str, draft: str) -> str:
 
 
 def set_merges(database: str, draft: str, *, stopped: bool) -> str:
-    """Without merges, the parts can be compared with those of the backup."""
+    """Without merges, the parts can be compared with those of the backup. It acts on one replica,
+    and outlasts a RENAME."""
     return f"SYSTEM {'STOP' if stopped else 'START'} MERGES {table_in(database, draft)}"
 
 
@@ -130,7 +140,8 @@ def restore_views(state: TableRestore, everything: Iterable[str], disk: str, pat
         element = f"TABLE {table_in(request.database, request.table)} AS {new}"
     else:
         element = f"DATABASE {identifier(request.database)} AS {identifier(request.new_database)}"
-        others = ", ".join(identifier(name) for name in everything if name not in state.views)
+        views = set(state.views)
+        others = ", ".join(identifier(name) for name in everything if name not in views)
         element += f" EXCEPT TABLES {others}" if others else ""
     return restore(
         element, disk, path, operation_id(state, of_views=True), ", create_table = 'create'"
@@ -143,10 +154,7 @@ def progress(identity: str) -> str:
 
 
 def draft_parts(state: TableRestore) -> str:
-    return (
-        "SELECT database, table, name, rows, bytes_on_disk AS bytes, hash_of_all_files AS hash"  # noqa: S608 - quoted
-        f" FROM system.parts WHERE active AND {of_drafts(state)}"
-    )
+    return f"{PARTS} WHERE active AND {of_drafts(state)}"
 
 
 def complete_drafts(state: TableRestore) -> str:
@@ -160,7 +168,7 @@ def pull_log(database: str, draft: str) -> str:
 
 
 def of_drafts(state: TableRestore) -> str:
-    prefix = literal(f"{DRAFT_PREFIX}{state.request.id}_{state.attempt}_")
+    prefix = literal(attempt_prefix(state))
     return f"database = {literal(state.request.new_database)} AND startsWith(table, {prefix})"
 
 
