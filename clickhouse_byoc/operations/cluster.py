@@ -12,6 +12,7 @@ from functools import cached_property
 from itertools import filterfalse
 from threading import Lock
 from typing import TYPE_CHECKING, Any, cast
+from urllib.parse import quote
 
 import httpx
 
@@ -165,7 +166,7 @@ class Cluster:
 
     def get(self, kind: Kind, name: str, namespace: str | None = None) -> Document:
         with translate_errors(f"read {kind.name} {name}"):
-            return self._send("GET", f"{self._path(kind, namespace)}/{name}")
+            return self._send("GET", self._object_path(kind, name, namespace))
 
     def find(self, kind: Kind, name: str, namespace: str | None = None) -> Document | None:
         try:
@@ -202,12 +203,12 @@ class Cluster:
     def patch(self, kind: Kind, name: str, namespace: str, change: Document) -> Document:
         """Applies a merge patch."""
         with translate_errors(f"change {kind.name} {name}"):
-            path = f"{self._path(kind, namespace)}/{name}"
+            path = self._object_path(kind, name, namespace)
             return self._write("PATCH", path, change, "application/merge-patch+json")
 
     def delete(self, kind: Kind, name: str, namespace: str) -> None:
         with translate_errors(f"delete {kind.name} {name}"):
-            path = f"{self._path(kind, namespace)}/{name}"
+            path = self._object_path(kind, name, namespace)
             self._send("DELETE", path, params={"propagationPolicy": "Background"})
 
     def logs(
@@ -259,6 +260,12 @@ class Cluster:
             return f"{root}/{kind.plural}"
         name = self.connection.context.namespace if namespace is None else namespace
         return f"{root}/namespaces/{name}/{kind.plural}"
+
+    def _object_path(self, kind: Kind, name: str, namespace: str | None) -> str:
+        """In a URL, a name such as `a/status` or `a#1` would lead to the object `a`."""
+        if name in ("", ".", "..") or "/" in name or "%" in name or not name.isprintable():
+            raise NotFoundError(f"There is no {kind.name.lower()} {name!r}.")
+        return f"{self._path(kind, namespace)}/{quote(name, safe=':')}"
 
     def _write(
         self, method: str, path: str, body: Document, content_type: str = "application/json"

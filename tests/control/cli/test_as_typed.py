@@ -49,6 +49,9 @@ def play(kube_api: KubeApi, folder: Path, monkeypatch: pytest.MonkeyPatch) -> It
         (["service", "create", "x", "--warehouse", "main", "--memory", "9"], "such as 8 or 12"),
         (["service", "create", "x", "--warehouse", "nope"], "Existing ones: main."),
         (["backup", "create", "nope"], "There is no warehouse 'nope'"),
+        (["backup", "show", "main/2026"], "There is no backup 'main/2026'"),
+        (["backup", "restore-table", "main", "t", "--backup", "50%"], "There is no backup '50%'"),
+        (["backup", "create", "main#1"], "There is no warehouse 'main#1'"),
         (["warehouse", "create", "main"], "The warehouse main already exists."),
     ],
 )
