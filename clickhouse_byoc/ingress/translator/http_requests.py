@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import asyncio
-import zlib
 from contextlib import closing
 from urllib.parse import unquote_to_bytes
 
@@ -13,6 +12,7 @@ from clickhouse_byoc.contract.ingress import ADDRESS_HEADER
 from clickhouse_byoc.contract.ports import HTTP_PORT
 from clickhouse_byoc.ingress.directory import Directory
 from clickhouse_byoc.ingress.translator.client import Answer, Client, Pairs, StatementError, refusal
+from clickhouse_byoc.ingress.translator.compression import decompress
 from clickhouse_byoc.ingress.translator.execution import execute
 from clickhouse_byoc.ingress.translator.keep_alive import with_keep_alive
 from clickhouse_byoc.ingress.translator.native_connections import forward
@@ -24,7 +24,6 @@ MAX_BODY_BYTES = 8 << 20
 LIMIT_EXCEEDED = "290"
 CONTINUE = b"HTTP/1.1 100 Continue\r\n\r\n"
 KEEP_ALIVE_S = 10
-GZIP_OR_DEFLATE = zlib.MAX_WBITS | 32
 HOP_BY_HOP_HEADERS = (
     b"connection", b"keep-alive", b"content-length", b"transfer-encoding", b"expect",
     ADDRESS_HEADER.encode(),
@@ -53,7 +52,7 @@ async def serve_http(
         writer.write(response(error.answer))
         return
     if b"query" not in given and b"content-encoding" in fields:
-        if (inflated := inflate_statement(body)) is None:
+        if (inflated := inflate_statement(fields[b"content-encoding"], body)) is None:
             await relay(fields[ADDRESS_HEADER.encode()].decode(), first, headers, body, writer)
             return
         body, headers = inflated, [pair for pair in headers if pair[0] != b"content-encoding"]
@@ -73,17 +72,13 @@ async def serve_http(
     writer.write(response(answer))
 
 
-def inflate_statement(body: bytes) -> bytes | None:
+def inflate_statement(encoding: bytes, body: bytes) -> bytes | None:
     """None unless it is whole, and needs the translator. The proxy cannot see that."""
-    inflater = zlib.decompressobj(GZIP_OR_DEFLATE)
-    try:
-        text = inflater.decompress(body, MAX_BODY_BYTES)
-    except zlib.error:
+    if (text := decompress(encoding, body, MAX_BODY_BYTES)) is None:
         return None
     verb = first_word(text)
     inspects = verb in QUERIES and b"system" in text and as_one_server(text) != text
-    is_whole = inflater.eof and not inflater.unused_data
-    return text if is_whole and (inspects or verb in TRANSLATED_VERBS) else None
+    return text if inspects or verb in TRANSLATED_VERBS else None
 
 
 async def relay(

@@ -96,10 +96,10 @@ if METH_POST !in_url !compressed !has_first_word
 if METH_POST schema_in_url || METH_POST !in_url !compressed schema_in_body
     acl wants_progress url_param(send_progress_in_http_headers) -i -m str 1 true
     # The translator reads a short compressed body, and passes on all but schema statements.
-    acl gzipped req.hdr(content-encoding) -i -m str gzip deflate
+    acl readable req.hdr(content-encoding) -i -m str gzip deflate zstd lz4
     http-request wait-for-body time 24h at-least {STATEMENT_START_BYTES} \
-if METH_POST !in_url gzipped !wants_progress
+if METH_POST !in_url readable !wants_progress
     http-request set-var(txn.translated) bool(1) \
-if METH_POST !in_url gzipped !wants_progress {{ req.body_len lt {STATEMENT_START_BYTES} }}
+if METH_POST !in_url readable !wants_progress {{ req.body_len lt {STATEMENT_START_BYTES} }}
     acl translated var(txn.translated) -m found
 """
