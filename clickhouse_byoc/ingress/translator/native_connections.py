@@ -10,8 +10,10 @@ import asyncio
 import base64
 import ipaddress
 import uuid
+from collections.abc import Coroutine
 from contextlib import closing
 from dataclasses import dataclass, field, replace
+from typing import Any
 
 import httpx
 
@@ -51,11 +53,20 @@ async def serve_native(
         )
         accepted = await connection.greet(PacketReader(answers))
         requests = connection.serve() if accepted else forward(reader, server)
-        tasks = [asyncio.create_task(each) for each in (requests, forward(answers, writer))]
-        done, pending = await asyncio.wait(tasks, return_when=asyncio.FIRST_COMPLETED)
-        for task in pending:
+        await until_first_ends(requests, forward(answers, writer))
+
+
+async def until_first_ends(*directions: Coroutine[Any, Any, None]) -> None:
+    """Raises the error of the first. Both are awaited, also if this is cancelled."""
+    tasks = [asyncio.create_task(each) for each in directions]
+    try:
+        done, _ = await asyncio.wait(tasks, return_when=asyncio.FIRST_COMPLETED)
+    finally:
+        for task in tasks:
             task.cancel()
-        await asyncio.gather(*done)
+        await asyncio.gather(*tasks, return_exceptions=True)
+    for task in done:
+        task.result()
 
 
 def destination(header: bytes) -> str:

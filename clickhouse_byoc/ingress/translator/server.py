@@ -53,6 +53,8 @@ class Translator:
                 await writer.drain()
             except (asyncio.IncompleteReadError, ConnectionResetError, BrokenPipeError):
                 pass  # one side has left
+            except asyncio.CancelledError:
+                pass  # the translator stops; Python before 3.11.8 would log this as an error
             except ProtocolError as error:
                 log.warning("connection closed", why=str(error))
             except Exception as error:

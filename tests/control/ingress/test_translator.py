@@ -1,0 +1,79 @@
+"""Parts of the translator that need no server."""
+
+from __future__ import annotations
+
+import asyncio
+import gc
+import gzip
+import zlib
+from functools import partial
+from tempfile import TemporaryDirectory
+
+import lz4.frame
+import pytest
+import zstandard
+
+from clickhouse_byoc.contract.ingress import IngressFiles
+from clickhouse_byoc.ingress.translator import native_connections
+from clickhouse_byoc.ingress.translator import native_protocol as protocol
+from clickhouse_byoc.ingress.translator.compression import decompress
+from clickhouse_byoc.ingress.translator.server import Translator
+
+TEXT = b"DROP TABLE t" + b" " * 5000
+ROOM = 8 << 20
+
+
+def zstd_stream(text: bytes) -> bytes:
+    """Its header does not have the size."""
+    writer = zstandard.ZstdCompressor().compressobj()
+    return writer.compress(text) + writer.flush()
+
+
+@pytest.mark.parametrize(
+    ("encoding", "compress"),
+    [
+        (b"gzip", gzip.compress),
+        (b"deflate", zlib.compress),
+        (b"ZSTD", zstandard.compress),
+        (b"zstd", zstd_stream),
+        (b"lz4", lz4.frame.compress),
+    ],
+)
+def test_only_one_whole_frame_of_limited_size_is_read(encoding, compress):
+    body = compress(TEXT)
+    assert decompress(encoding, body, ROOM) == TEXT
+    for other in (body[:-1], body + body, body + b"x", b"", TEXT, compress(bytes(ROOM + 1))):
+        assert decompress(encoding, other, ROOM) is None
+
+
+@pytest.mark.parametrize("turns", range(8))
+def test_nothing_is_logged_if_a_native_client_closes_while_the_translator_stops(
+    monkeypatch, caplog, turns
+):
+    """`turns` of the event loop lie between the two."""
+    version = protocol.string(b"any") + b"\1\1" + protocol.number(protocol.REVISION)
+
+    async def replica(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+        await reader.read(100)
+        writer.write(b"\0" + version + protocol.string(b"UTC") + protocol.string(b"a"))
+        open_writers.append(writer)
+
+    async def connect_and_close(path: str) -> None:
+        server = await asyncio.start_server(replica, "127.0.0.1", 0)
+        monkeypatch.setattr(native_connections, "TCP_PORT", server.sockets[0].getsockname()[1])
+        serve = partial(Translator(IngressFiles()).serve, native_connections.serve_native)
+        translator = await asyncio.start_unix_server(serve, path)
+        reader, writer = await asyncio.open_unix_connection(path)
+        writer.write(b"PROXY TCP4 127.0.0.1 127.0.0.1 1 2\r\n\0" + version + b"\0\0\0")
+        assert await reader.read(100)
+        writer.close()
+        for _ in range(turns):
+            await asyncio.sleep(0)
+        for each in (server, translator, *open_writers):
+            each.close()
+
+    open_writers: list[asyncio.StreamWriter] = []
+    with TemporaryDirectory() as folder:  # the path of a socket has to be short
+        asyncio.run(connect_and_close(f"{folder}/native"))
+    gc.collect()
+    assert [each.message for each in caplog.records if each.levelname == "ERROR"] == []
