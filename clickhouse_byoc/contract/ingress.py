@@ -109,6 +109,8 @@ ADDRESS_HEADER = "x-byoc-address"
 """Tells the translator which replica the proxy has chosen."""
 HELPER_QUERY = "byoc-ingress-"
 """Prefix of the ids of the translator's own queries."""
+MARK_HEADER = b"referer"
+"""Has the same value in all requests for one translated statement."""
 MAX_HEADER_BYTES = 256 * 1024
 """For the URL and all headers of a request together."""
 DEREGISTRATION_DELAY = timedelta(seconds=20)

@@ -11,6 +11,7 @@ from dataclasses import dataclass
 from clickhouse_byoc.sql.statement import Statement, first_word, quote
 
 MAX_NAME_BYTES = 255
+CIPHER, KEY = "'aes-128-ecb'", "'not a secret key'"
 EVERYWHERE = b" ON CLUSTER 'all_groups.default'"
 REPLICATED = b" ENGINE = Replicated"
 VERBS = (b"CREATE", b"DROP", b"RENAME", b"ALTER")
@@ -93,8 +94,15 @@ def with_shared_engine(statement: Statement, name_end: int) -> Statement | None:
 
 def unshared_among(names: Collection[bytes]) -> bytes:
     """Returns a query for the databases with these names, or the current one, that are local."""
-    named = f"name = currentDatabase() OR name IN {sql_tuple(names)}"
+    named = f"name = currentDatabase() OR name IN {hidden_names(names)}"
     return f"SELECT name FROM system.databases WHERE engine != 'Replicated' AND ({named})".encode()  # noqa: S608 - quoted
+
+
+def hidden_names(names: Collection[bytes]) -> str:
+    """Returns an array for IN. Any string of a statement may be a name, but also a password. The
+    arguments of these functions are hidden in the server's logs."""
+    array = quote(f"[{sql_tuple(names)[1:-1]}]".encode()).decode()
+    return f"CAST(decrypt({CIPHER}, encrypt({CIPHER}, {array}, {KEY}), {KEY}), 'Array(String)')"
 
 
 def sql_tuple(names: Collection[bytes]) -> str:

@@ -145,7 +145,7 @@ def ends_keys(statement: Statement, index: int) -> bool:
     column in a key."""
     word, following = statement.text_at(index).upper(), statement.text_at(index + 1).upper()
     if word in (b"EMPTY", b"POPULATE", b"CLONE"):
-        return following in (b"AS", b"DEFINER", b"SQL")
+        return following in (b"AS", b"DEFINER", b"SQL", b"COMMENT")
     if word == b"COMMENT":
         return following.startswith(b"'")
     is_security = (word, following) in ((b"DEFINER", b"="), (b"SQL", b"SECURITY"))

@@ -44,6 +44,11 @@ class Statement:
             return index + 1
         return next((each + 1 for each in self.outermost() if each > index), len(self.tokens))
 
+    def end_of_name(self, start: int) -> int:
+        """The index after the name of a table, which may have its database."""
+        end = self.after(start)
+        return self.after(end + 1) if self.text_at(end) == b"." else end
+
     def source(self, first: int, end: int) -> bytes:
         return self.text[self.start_of(first) : self.tokens[end - 1].end]
 

@@ -7,20 +7,22 @@ from __future__ import annotations
 
 import json
 import secrets
-from collections.abc import Callable, Generator, Sequence
-from dataclasses import dataclass
+from collections.abc import Callable, Generator, Mapping, Sequence
+from dataclasses import dataclass, field
 from itertools import pairwise
 
+from clickhouse_byoc.sql import populate
 from clickhouse_byoc.sql.alters import split_alter
-from clickhouse_byoc.sql.databases import database_statement, unshared_among
+from clickhouse_byoc.sql.databases import database_statement, on_all_replicas, unshared_among
 from clickhouse_byoc.sql.mutations import names_in, starts_settings
 from clickhouse_byoc.sql.refusals import SCHEMA_VERBS, UNKNOWN_STORAGE, Form, next_form, shared_form
 from clickhouse_byoc.sql.statement import Statement, first_word, quote, unquote
+from clickhouse_byoc.sql.typed_text import result_record, text_record
 from clickhouse_byoc.sql.unsupported import why_unsupported
 
 REFUSALS = ("48", "344", "392")
 """NOT_IMPLEMENTED, SUPPORT_IS_DISABLED and QUERY_IS_PROHIBITED."""
-TABLE_EXISTS, UNKNOWN_TABLE, UNKNOWN_DATABASE = "57", "60", "81"
+TABLE_EXISTS, UNKNOWN_TABLE, UNKNOWN_DATABASE, ABORTED = "57", "60", "81", "236"
 NEW_TABLE_PREFIX = b"_byoc_new_"
 TABLES = (
     b"SELECT groupArray((name, engine)) AS tables FROM system.tables"
@@ -35,6 +37,8 @@ HAS_ROWS = (
 @dataclass(frozen=True)
 class Question(Form):
     """Its answer is one row in JSON, and not for the client."""
+
+    settings: Mapping[str, str] = field(default_factory=lambda: {"log_queries": "0"})
 
     @property
     def sent(self) -> bytes:
@@ -62,24 +66,38 @@ def steps_for(text: bytes) -> Steps | None:
         return run_in_order([Form(each, {"alter_sync": "1"}) for each in parts[:-1]], parts[-1])
     if new := filled_table(statement):
         return create_filled(new)
+    if view := populate.populated_view(statement):
+        return create_populated(view)
     for words in ((b"ALL", b"TABLES", b"FROM"), (b"TABLES", b"FROM"), (b"DATABASE",)):
         if statement.has_words(0, b"TRUNCATE", *words) and statement.text_at(len(words) + 1):
             return empty_database(statement, len(words) + 1)
     return None
 
 
-def first_form(text: bytes, send: Callable[[Form], Reply]) -> Form | Steps:
-    """A refused attempt counts as a failed query, so it is made only if a database may be local."""
-    if first_word(text) not in SCHEMA_VERBS or database_statement(text):
-        return Form(text)
-    typed = Statement.parse(text)
+def translation_of(typed: Statement) -> Form | Steps | None:
+    """Returns what to send if all its databases are shared, or None if that is the typed text. A
+    refused attempt counts as a failed query, so one is made only if a database may be local."""
     form = shared_form(typed)
-    translated = steps_for(form.text) or form
-    has_parameters = any(each.text == b"{" for each in typed.tokens)
-    if translated == Form(text) or has_parameters:
-        return Form(text)
-    reply = send(Question(unshared_among(names_in(typed)), {"log_queries": "0"}))
-    return Form(text) if reply.code or reply.text else translated
+    return steps_for(form.text) or (None if form == Form(typed.text) else form)
+
+
+def first_form(text: bytes, send: Callable[[Form], Reply]) -> Form | Steps:
+    """Before a translation, it puts the typed text into the query log."""
+    first: Form | Steps = Form(on_all_replicas(text))
+    if first_word(text) in SCHEMA_VERBS and not database_statement(text):
+        typed = Statement.parse(text)
+        if (translation := translation_of(typed)) and is_shared(typed, send):
+            first = translation
+    if first != Form(text):
+        send(text_record(text))
+    return first
+
+
+def is_shared(typed: Statement, send: Callable[[Form], Reply]) -> bool:
+    """False also if that is not known: a parameter can name any database."""
+    if any(each.text == b"{" for each in typed.tokens):
+        return False
+    return send(Question(unshared_among(names_in(typed)))) == Reply()
 
 
 def run_steps(steps: Steps, send: Callable[[Form], Reply]) -> Reply:
@@ -94,7 +112,9 @@ def run_steps(steps: Steps, send: Callable[[Form], Reply]) -> Reply:
             form = steps.send(send_until_accepted(form))
     except StopIteration as end:
         reply: Reply = end.value
-        return reply
+    if reply.code:
+        send(result_record(reply.code))
+    return reply
 
 
 def failure(code: str, message: str) -> Reply:
@@ -155,19 +175,20 @@ class FilledTable:
         )
 
     def filling(self, name: bytes) -> Form:
-        statement, end = self.statement, len(self.statement.tokens)
+        statement = self.statement
         if self.is_clone:
-            source = statement.source(self.source, end_of_name(statement, self.source))
+            source = statement.source(self.source, statement.end_of_name(self.source))
             return Form(b"ALTER TABLE %s ATTACH PARTITION ALL FROM %s" % (name, source))
-        if statement.has_words(end - 2, b"COMMENT") and statement.text_at(end - 1)[:1] == b"'":
-            end -= 2
-        query = statement.source(self.source, end)
-        return Form(b"INSERT INTO %s %s" % (name, query), {"insert_deduplicate": "0"})
+        return insert_query(name, statement, self.source)
 
 
-def end_of_name(statement: Statement, start: int) -> int:
-    end = statement.after(start)
-    return statement.after(end + 1) if statement.text_at(end) == b"." else end
+def insert_query(name: bytes, statement: Statement, first: int) -> Form:
+    """Inserts the rows of the query that starts at this token of a definition."""
+    end = len(statement.tokens)
+    if statement.has_words(end - 2, b"COMMENT") and statement.text_at(end - 1)[:1] == b"'":
+        end -= 2
+    query = statement.source(first, end)
+    return Form(b"INSERT INTO %s %s" % (name, query), {"insert_deduplicate": "0"})
 
 
 def filled_table(statement: Statement) -> FilledTable | None:
@@ -178,7 +199,7 @@ def filled_table(statement: Statement) -> FilledTable | None:
         return None
     first = len(verbs) + 1
     first += 3 * statement.has_words(first, b"IF", b"NOT", b"EXISTS")
-    name = range(first, end_of_name(statement, first))
+    name = range(first, statement.end_of_name(first))
     for index in (each for each in statement.outermost() if each >= name.stop):
         following = statement.text_at(index + 1).upper()
         if not statement.has_words(index, b"AS") or not following:
@@ -192,10 +213,48 @@ def filled_table(statement: Statement) -> FilledTable | None:
 
 
 def create_filled(new: FilledTable) -> Steps:
-    """The table is filled under another name, so that nobody sees a part of its rows."""
-    statement = new.statement
-    name = statement.source(new.name.start, new.name.stop)
-    words = {each.word for each in statement.tokens[: new.name.start]}
+    def fill(draft: bytes) -> Steps:
+        reply = yield Form(new.definition(draft))
+        return reply if reply.code else (yield new.filling(draft))
+
+    return create_as_draft(new.statement, new.name, fill)
+
+
+def create_populated(view: populate.PopulatedView) -> Steps:
+    """Replicas cannot start a view and read its source in the same moment. So the view is kept only
+    if its sources have got no rows in between."""
+
+    def fill(draft: bytes) -> Steps:
+        if view.obstacle:
+            return failure(REFUSALS[0], view.obstacle)
+        before = yield from last_blocks(view)
+        reply = before if before.code else (yield Form(view.definition(draft)))
+        reply = reply if reply.code else (yield insert_query(draft, view.statement, view.source))
+        after = reply if reply.code else (yield from last_blocks(view))
+        if after.code:
+            return after
+        return Reply() if after == before else failure(ABORTED, populate.SOURCE_CHANGED)
+
+    return create_as_draft(view.statement, view.name, fill)
+
+
+def last_blocks(view: populate.PopulatedView) -> Steps:
+    """Its reply changes with each insert into a source of the view, on any replica."""
+    reply = yield Question(view.sources_query)
+    if reply.code:
+        return reply
+    tables = json.loads(reply.text)["tables"]
+    for names in tables:
+        table = b".".join(quote(name.encode(), b"`") for name in names)
+        if (reply := (yield Form(b"SYSTEM SYNC REPLICA %s LIGHTWEIGHT" % table))).code:
+            return reply
+    return (yield Question(populate.last_blocks_query(tables)))
+
+
+def create_as_draft(statement: Statement, named: range, fill: Callable[[bytes], Steps]) -> Steps:
+    """`fill` creates and fills it under another name, so that nobody sees a part of its rows."""
+    name = statement.source(named.start, named.stop)
+    words = {each.word for each in statement.tokens[: named.start]}
     reply = yield Question(b"EXISTS TABLE " + name)
     if reply.code:
         return reply
@@ -206,13 +265,10 @@ def create_filled(new: FilledTable) -> Steps:
         )
     if not exists and b"CREATE" not in words:
         return failure(UNKNOWN_TABLE, f"Table {shown} does not exist.")
-    dot = statement.after(new.name.start)
-    database = statement.source(new.name.start, dot + 1) if dot < new.name.stop else b""
+    dot = statement.after(named.start)
+    database = statement.source(named.start, dot + 1) if dot < named.stop else b""
     draft = database + NEW_TABLE_PREFIX + secrets.token_hex(6).encode()
-    reply = yield Form(new.definition(draft))
-    if reply.code:
-        return reply
-    reply = yield new.filling(draft)
+    reply = yield from fill(draft)
     if not reply.code:
         swap = b"EXCHANGE TABLES %s AND %s" if exists else b"RENAME TABLE %s TO %s"
         reply = yield Form(swap % (draft, name))

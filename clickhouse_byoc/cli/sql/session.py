@@ -13,11 +13,11 @@ from clickhouse_byoc.cli.errors import CliError
 from clickhouse_byoc.cli.output import say
 from clickhouse_byoc.cli.sql.request import Request, send
 from clickhouse_byoc.operations.sql.steps import WHOLE_ANSWER, reply_of
-from clickhouse_byoc.sql.databases import on_all_replicas
 from clickhouse_byoc.sql.refusals import SCHEMA_VERBS, Form, next_form
 from clickhouse_byoc.sql.script import Rows, Statement
 from clickhouse_byoc.sql.statement import first_word
 from clickhouse_byoc.sql.steps import REFUSALS, Reply, Steps, first_form, run_steps, steps_for
+from clickhouse_byoc.sql.typed_text import new_mark
 
 if TYPE_CHECKING:
     import httpx
@@ -65,7 +65,7 @@ def send_all(
     for number, statement in enumerate(statements):
         try:
             request = Request(
-                statement=on_all_replicas(statement.text),
+                statement=statement.text,
                 parameters=session.parameters(number),
                 format=output_format,
                 rows=source.rows_for(statement),
@@ -91,6 +91,7 @@ def send_replicating(client: httpx.Client, target: Target, request: Request) -> 
         return
     from clickhouse_byoc.operations.sql.reading import connection_errors
 
+    target = replace(target, mark=new_mark())
     still_open = {key: value for key, value in request.parameters.items() if key != "close_session"}
     step = partial(send_step, client, target, still_open)
     with connection_errors():

@@ -11,10 +11,11 @@ from urllib.parse import urlencode
 
 import httpx
 
-from clickhouse_byoc.contract.ingress import HELPER_QUERY
+from clickhouse_byoc.contract.ingress import HELPER_QUERY, MARK_HEADER
 from clickhouse_byoc.contract.ports import HTTP_PORT
 from clickhouse_byoc.sql.mutations import SYNC_SETTINGS
 from clickhouse_byoc.sql.refusals import EXCEPTION_CODE, NETWORK_ERROR, Form
+from clickhouse_byoc.sql.typed_text import new_mark, result_record, text_record
 
 Pairs = Sequence[tuple[bytes, bytes]]
 DISPLAY_NAME = "X-ClickHouse-Server-Display-Name"
@@ -31,6 +32,8 @@ SESSION_PARAMETERS = (
 )
 TIMEOUTS = httpx.Timeout(None, connect=5).as_dict()
 ACCESS_DENIED = "497"
+NOT_ADMITTED = ("192", "193", "194", "516", NETWORK_ERROR)
+"""After these errors, another request would fail in the same way."""
 COMPRESSION = (b"accept-encoding", b"compress", b"enable_http_compression")
 
 
@@ -77,6 +80,16 @@ def refusal(code: str, message: str, status: int = httpx.codes.BAD_REQUEST) -> S
 
 
 @dataclass(kw_only=True)
+class Trail:
+    """What the query log has of one statement of a client."""
+
+    typed: bytes
+    mark: str = field(default_factory=new_mark)
+    last_code: str | None = None
+    """Of the last request that has the mark. None before the first."""
+
+
+@dataclass(kw_only=True)
 class Client:
     transport: httpx.AsyncBaseTransport
     address: str
@@ -86,6 +99,7 @@ class Client:
     parameters: Pairs
     attachment: bytes | None = None
     """A request body that is not the statement, such as external tables."""
+    trail: Trail | None = None
     replica: str = field(default="", init=False)
     """Name of the replica that answered."""
 
@@ -105,18 +119,41 @@ class Client:
         plain = self.uncompressed({"database": database})
         kept = [p for p in plain.parameters if not p[0].startswith((b"session_", b"query_id"))]
         headers = [pair for pair in plain.headers if pair[0] not in SESSION_HEADERS]
-        return replace(plain, address=address, headers=headers, parameters=[*kept, helper_id()])
+        parameters = [*kept, helper_id()]
+        return replace(plain, address=address, headers=headers, parameters=parameters, trail=None)
 
     async def run(self, form: Form) -> Answer:
-        """The client's own statement, with all its headers and parameters."""
+        """The client's own statement, or a translation of it."""
+        trail = self.trail
+        if trail and trail.last_code is None and form.text != trail.typed:
+            await self.send(text_record(trail.typed))
+        answer = await self.send(form)
+        if trail:
+            trail.last_code = answer.code
+        return answer
+
+    async def record_result(self, answer: Answer) -> None:
+        """Adds it to the query log, unless the last request has had the same result."""
+        if self.trail is None or answer.code in (self.trail.last_code, *NOT_ADMITTED):
+            return
+        if self.trail.last_code is None:
+            await self.send(text_record(self.trail.typed))
+        await self.send(result_record(answer.code))
+
+    async def send(self, form: Form) -> Answer:
+        """With all headers and parameters of the client."""
+        headers = self.headers
+        if self.trail:
+            others = [pair for pair in headers if pair[0] != MARK_HEADER]
+            headers = [*others, (MARK_HEADER, self.trail.mark.encode())]
         chosen = {name.encode(): value.encode() for name, value in form.settings.items()}
         chosen[b"wait_end_of_query"] = b"1"  # so that the status and the headers show each error
         parameters = [pair for pair in self.parameters if pair[0] not in chosen] + [*chosen.items()]
         if self.attachment is None:
-            answer = await self.post(self.address, self.headers, parameters, form.text)
+            answer = await self.post(self.address, headers, parameters, form.text)
         else:
             parameters.append((b"query", form.text))
-            answer = await self.post(self.address, self.headers, parameters, self.attachment)
+            answer = await self.post(self.address, headers, parameters, self.attachment)
         self.replica = answer.headers.get(DISPLAY_NAME, self.replica)
         return answer
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from dataclasses import replace
 
 from clickhouse_byoc.ingress.directory import Directory
 from clickhouse_byoc.ingress.translator.attaching import (
@@ -16,6 +17,7 @@ from clickhouse_byoc.ingress.translator.client import (
     Answer,
     Client,
     StatementError,
+    Trail,
     refusal,
 )
 from clickhouse_byoc.ingress.translator.spreading import run_in_scope
@@ -47,10 +49,10 @@ from clickhouse_byoc.sql.mutations import (
     uses_local_parts,
     with_local_sync,
 )
-from clickhouse_byoc.sql.refusals import BAD_ARGUMENTS, NETWORK_ERROR, Form, next_form, shared_form
+from clickhouse_byoc.sql.refusals import BAD_ARGUMENTS, NETWORK_ERROR, Form, next_form
 from clickhouse_byoc.sql.scopes import Scope, scope_of
 from clickhouse_byoc.sql.statement import Statement, first_word, unquote
-from clickhouse_byoc.sql.steps import REFUSALS, Question, Reply, Steps, end_of_name, steps_for
+from clickhouse_byoc.sql.steps import REFUSALS, Question, Reply, Steps, translation_of
 from clickhouse_byoc.sql.topology import QUERIES, as_one_server
 
 NOT_IN_CLUSTER = "371"
@@ -61,6 +63,13 @@ CONSTANTS_ONCE = {"mutations_execute_nondeterministic_on_initiator": "1"}
 
 
 async def execute(client: Client, directory: Directory, text: bytes) -> Answer:
+    client = replace(client, trail=Trail(typed=text))
+    answer = await run_statement(client, directory, text)
+    await client.record_result(answer)
+    return answer
+
+
+async def run_statement(client: Client, directory: Directory, text: bytes) -> Answer:
     statement = Statement.parse(text)
     try:
         if first_word(text) in QUERIES:
@@ -77,18 +86,15 @@ async def execute(client: Client, directory: Directory, text: bytes) -> Answer:
 
 
 async def translate(client: Client, directory: Directory, typed: Statement) -> Answer:
-    """A refused attempt counts as a failed query, so it is made only if a database may be local."""
-    form = shared_form(typed)
-    steps = steps_for(form.text)
-    if (steps or form != Form(typed.text)) and await is_shared(client, typed):
-        if steps:
-            return await run_steps(client, directory, steps)
-        client = client.uncompressed(form.settings) if form.settings else client
-        return await change(client, directory, Statement.parse(form.text))
-    answer = await change(client, directory, typed)
-    if steps and answer.code in REFUSALS:
-        return await run_steps(client, directory, steps)
-    return answer
+    translation = translation_of(typed)
+    if translation is None or not await is_shared(client, typed):
+        answer = await change(client, directory, typed)
+        if answer.code not in REFUSALS or translation is None or isinstance(translation, Form):
+            return answer
+    if not isinstance(translation, Form):
+        return await run_steps(client, directory, translation)
+    client = client.uncompressed(translation.settings) if translation.settings else client
+    return await change(client, directory, Statement.parse(translation.text))
 
 
 async def change(client: Client, directory: Directory, statement: Statement) -> Answer:
@@ -113,10 +119,12 @@ async def run_step(client: Client, directory: Directory, form: Form) -> Reply:
     try:
         if isinstance(form, Question):
             return Reply(text=json.dumps((await client.rows(form.text))[0]))
-        if first_word(form.text) != b"INSERT":
+        if first_word(form.text) == b"SYSTEM":
+            answer = await client.run(form)
+        elif first_word(form.text) != b"INSERT":
             answer = await change(client, directory, statement)
         elif (answer := await client.run(form)).ok:
-            table = Statement.parse(statement.source(2, end_of_name(statement, 2)))
+            table = Statement.parse(statement.source(2, statement.end_of_name(2)))
             await sync_result(client, directory, table, briefly=False)
     except StatementError as error:
         answer = error.answer

@@ -15,7 +15,7 @@ from clickhouse_byoc.ingress.translator.client import (
     StatementError,
     refusal,
 )
-from clickhouse_byoc.sql.databases import sql_tuple, unshared_among
+from clickhouse_byoc.sql.databases import hidden_names, sql_tuple, unshared_among
 from clickhouse_byoc.sql.mutations import (
     changed_table,
     names_in,
@@ -132,8 +132,10 @@ async def find_tables(client: Client, statement: Statement) -> tuple[Sequence[Ta
     names = names_in(statement) | parameter_names(client)
     while True:
         merges = not names.isdisjoint((b"merge", b"Merge"))  # it matches names with a pattern
-        chosen = "1" if merges else f"name IN {sql_tuple(names)}"
-        rows = await client.rows(TABLES.format(databases=sql_tuple(names), names=chosen).encode())
+        chosen = "1" if merges else f"name IN {hidden_names(names)}"
+        rows = await client.rows(
+            TABLES.format(databases=hidden_names(names), names=chosen).encode()
+        )
         known = len(names)
         for row in rows:
             if not row["replicated"]:
@@ -192,7 +194,7 @@ async def sync_schema(client: Client, directory: Directory, statement: Statement
     others = other_serving_replicas(client, directory)
     if not others:
         return
-    names = sql_tuple(names_in(statement) | parameter_names(client))
+    names = hidden_names(names_in(statement) | parameter_names(client))
     patience = {"receive_timeout": SYNC_TIMEOUT_S}
     try:
         databases = await client.rows(DATABASES.format(databases=names).encode())

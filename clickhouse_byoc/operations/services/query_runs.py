@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import closing
+from contextlib import closing, suppress
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 from typing import Any
@@ -24,6 +24,8 @@ from clickhouse_byoc.warehouses.server import query_log_statements as statements
 
 REPLICA_TIMEOUT_S, PLAN_TIMEOUT_S = 5, 20
 RUN_COLUMNS = {RunOrder.SLOWEST: "seconds", RunOrder.NEWEST: "started_ms"}
+Rows = list[dict[str, Any]]
+Ask = Callable[[str], Rows]
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -84,7 +86,7 @@ class QueryRuns:
     view: ServiceView
 
     def running(self) -> Running:
-        answers = self.ask_replicas(statements.RUNNING)
+        answers = self.ask_replicas(running_queries)
         found = [
             RunningQuery(replica=rid, **row) for rid, rows in answers.items() for row in rows or ()
         ]
@@ -95,7 +97,7 @@ class QueryRuns:
 
     def cancel(self, identity: str) -> None:
         """The query ends at its next block of rows."""
-        answers = self.ask_replicas(statements.cancel_query(identity))
+        answers = self.ask_replicas(lambda rows: rows(statements.cancel_query(identity)))
         if any(answers.values()):
             return
         if silent := silent_among(answers):
@@ -105,15 +107,15 @@ class QueryRuns:
             )
         raise NotFoundError(f"{self.view.name} runs no query {identity!r}. It may have ended.")
 
-    def ask_replicas(self, statement: str) -> dict[str, list[dict[str, Any]] | None]:
+    def ask_replicas(self, question: Callable[[Ask], Rows]) -> dict[str, Rows | None]:
         """Asks each by itself, so that one that hangs hides no other. Its answer is None."""
 
-        def ask(rid: str) -> list[dict[str, Any]] | None:
+        def ask(rid: str) -> Rows | None:
             try:
                 with as_operator(
                     self.cluster, self.view, replica=rid, timeout_s=REPLICA_TIMEOUT_S
                 ) as session:
-                    return session.rows(statement)
+                    return question(session.rows)
             except OperationError:
                 return None
 
@@ -185,6 +187,18 @@ class QueryRuns:
             if answer.is_success
             else Plan(problem=answer.text.strip())
         )
+
+
+def running_queries(ask: Ask) -> Rows:
+    """A step of a translated statement gets the typed text, as soon as the log has that."""
+    rows, typed = ask(statements.RUNNING), {}
+    if steps := [row for row in rows if row["mark"]]:
+        query = statements.typed_texts((s["mark"] for s in steps), max(s["seconds"] for s in steps))
+        with suppress(OperationError):  # a new replica has no log yet
+            typed = {(row["mark"], row["user"]): row["text"] for row in ask(query)}
+    for row in rows:
+        row["text"] = typed.get((row.pop("mark"), row["user"]), row["text"])
+    return rows
 
 
 def explain_statement(query: str) -> bytes:

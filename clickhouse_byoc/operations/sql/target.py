@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from clickhouse_byoc.contract.credentials import password_in
+from clickhouse_byoc.contract.ingress import MARK_HEADER
 from clickhouse_byoc.contract.names import REPLICA_LABEL, SERVICE_LABEL
 from clickhouse_byoc.errors import OperationError
 
@@ -37,8 +38,13 @@ class Target:
     user: str
     password: str
     through: PodPort | None = None
+    mark: str = ""
+    """By which the query log connects the requests for one translated statement."""
 
     def headers(self) -> dict[bytes, bytes]:
+        return self.login() | ({MARK_HEADER: self.mark.encode()} if self.mark else {})
+
+    def login(self) -> dict[bytes, bytes]:
         """Base64, since header values cannot hold non-ASCII text or leading and trailing spaces."""
         user, password = os.fsencode(self.user), os.fsencode(self.password)
         if b":" in user:  # separates the name from the password

@@ -32,7 +32,6 @@ from clickhouse_byoc.server.database.tables.organization import ActorKind
 from clickhouse_byoc.server.database.tables.query_endpoint import QueryEndpoint
 from clickhouse_byoc.server.identity.permissions import Permission
 from clickhouse_byoc.server.services.service_state import ServiceState, state_inputs, state_of
-from clickhouse_byoc.sql.databases import on_all_replicas
 from clickhouse_byoc.sql.session import only_reads
 
 RUN = "/service/{service_id}/run"
@@ -162,7 +161,7 @@ async def read_query(request: Request) -> Query:
         parameters |= cut_to(most_rows)
     file = file_kind(given["download"], asked.sql) if "download" in given else None
     return Query(
-        sql=on_all_replicas(asked.sql.encode()),
+        sql=asked.sql.encode(),
         parameters=parameters | file.parameters if file else parameters,
         query_id=query_id(given.get("query_id")),
         rows=in_url is not None,

@@ -7,7 +7,7 @@ import json
 import re
 import threading
 from collections.abc import Callable, Iterator, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import TypeVar
 from urllib.parse import urlencode
@@ -28,8 +28,11 @@ from clickhouse_byoc.operations.sql.target import Target, client_for
 from clickhouse_byoc.server.api.problems import ApiError, Problem, to_api_error
 from clickhouse_byoc.server.api.query_files import FileKind
 from clickhouse_byoc.server.api.responses import failure
-from clickhouse_byoc.sql.refusals import EXCEPTION_CODE, Form, next_form
+from clickhouse_byoc.sql.databases import on_all_replicas
+from clickhouse_byoc.sql.refusals import EXCEPTION_CODE, SCHEMA_VERBS, Form, next_form
+from clickhouse_byoc.sql.statement import first_word
 from clickhouse_byoc.sql.steps import REFUSALS, Reply, first_form, run_steps, steps_for
+from clickhouse_byoc.sql.typed_text import new_mark
 
 MAX_QUERIES = 200
 """Concurrent queries in each server process. Additional ones wait."""
@@ -159,12 +162,14 @@ class QueryResponse(Response):
         self._client = client = console.connect(cluster)
         if self.query.rows:
             return self.ask(client, console.target, self.rows(), {})
-        step = partial(self.step, client, console.target)
+        mark = new_mark() if first_word(self.query.sql) in SCHEMA_VERBS else ""
+        target = replace(console.target, mark=mark)
+        step = partial(self.step, client, target)
         form = first_form(self.query.sql, step)
         if not isinstance(form, Form):
             return response_of(run_steps(form, step))
         while True:
-            answer = self.ask(client, console.target, form.text, form.settings)
+            answer = self.ask(client, target, form.text, form.settings)
             code = answer.headers.get(EXCEPTION_CODE, "")
             if code in REFUSALS and (steps := steps_for(form.text)):
                 answer.read()
@@ -208,7 +213,7 @@ class QueryResponse(Response):
 
     def rows(self) -> Iterator[bytes]:
         """Runs in the query's thread, and reads the request as fast as the service takes it."""
-        yield self.query.sql + b"\n"
+        yield on_all_replicas(self.query.sql) + b"\n"
         more = True
         while more:
             message = from_thread.run(self.next_message)

@@ -2,6 +2,7 @@ import pytest
 
 from clickhouse_byoc.sql.refusals import Form
 from clickhouse_byoc.sql.steps import Reply, first_form, run_steps
+from clickhouse_byoc.sql.typed_text import result_record
 
 TABLE = b"CREATE TABLE t (n UInt8) ENGINE = MergeTree ORDER BY n"
 
@@ -32,4 +33,6 @@ def test_nothing_is_asked_for_a_statement_that_needs_no_translation(text):
 )
 def test_a_refusal_names_what_to_write_instead(engine, way_out):
     steps = first_form(b"CREATE TABLE t (d Date, n UInt8) ENGINE = " + engine, lambda _: Reply())
-    assert way_out in run_steps(steps, pytest.fail).text
+    sent = []
+    assert way_out in run_steps(steps, lambda form: sent.append(form.text) or Reply()).text
+    assert sent == [result_record("").text]

@@ -8,9 +8,12 @@ from __future__ import annotations
 import gzip
 import json
 import zlib
+from concurrent.futures import ThreadPoolExecutor
 
 import httpx
+import lz4.frame
 import pytest
+import zstandard
 
 from clickhouse_byoc.cli.errors import CliError
 from clickhouse_byoc.cli.sql.request import Request
@@ -144,6 +147,44 @@ def test_a_table_from_a_query_is_whole_or_absent(ingress, servers):
     assert on_all(servers, DRAFTS) == {"0"}
 
 
+def test_a_populated_view_is_whole_or_absent(ingress, servers):
+    sql, total = ingress.connect(), "SELECT sum(visits) FROM daily"
+    sql("CREATE TABLE visits ORDER BY id AS SELECT number AS id FROM numbers(6)")
+    other = servers["b" if sql("SELECT getMacro('replica')") == "a" else "a"]
+    other.query("INSERT INTO visits VALUES (6)")
+    view = "daily ENGINE = SummingMergeTree ORDER BY day POPULATE AS SELECT id % 2 AS day"
+    with pytest.raises(QueryError, match="FUNCTION_THROW_IF"):
+        sql(f"CREATE MATERIALIZED VIEW {view}, throwIf(id = 5) AS visits FROM visits")
+    assert on_all(servers, "EXISTS daily") == {"0"}
+    creation = f"{view}, count() AS visits FROM visits GROUP BY day COMMENT 'sums'"
+    sql(f"CREATE MATERIALIZED VIEW {creation}")
+    assert on_all(servers, total) == {"7"}
+    sql(f"CREATE MATERIALIZED VIEW IF NOT EXISTS {creation}")
+    with pytest.raises(QueryError, match="already exists"):
+        sql(f"CREATE MATERIALIZED VIEW {creation}")
+    servers["c"].query("INSERT INTO visits VALUES (7)")
+    soon_on_all(servers, total, "8")
+    with pytest.raises(QueryError, match="INSERT the earlier rows"):
+        sql("CREATE MATERIALIZED VIEW twice TO visits POPULATE AS SELECT day AS id FROM daily")
+    assert on_all(servers, DRAFTS) == {"0"}
+
+
+def test_a_view_is_not_populated_from_a_table_that_gets_rows(ingress, servers):
+    sql = ingress.connect()
+    sql("CREATE TABLE busy ORDER BY id AS SELECT number AS id FROM numbers(3)")
+    slow = "SELECT id, sleepEachRow(0.9) AS pause FROM {t:Identifier}"
+    creation = f"CREATE MATERIALIZED VIEW raced ORDER BY id POPULATE AS {slow}"
+    with ThreadPoolExecutor() as threads:
+        created = threads.submit(sql, creation, param_t="busy")
+        wait_for(lambda: servers["c"].query(DRAFTS) == "1", within_s=30, what="the draft")
+        servers["c"].query("INSERT INTO busy VALUES (3)")
+        with pytest.raises(QueryError, match="changed during POPULATE"):
+            created.result()
+    assert (on_all(servers, "EXISTS raced"), on_all(servers, DRAFTS)) == ({"0"}, {"0"})
+    sql(creation.replace("0.9", "0"), param_t="busy")
+    assert on_all(servers, "SELECT count() FROM raced") == {"4"}
+
+
 def test_byoc_sql_takes_the_same_steps(servers):
     target = Target(
         base=f"http://{servers['a'].address}:8123/", user="default", password=DEFAULT_PASSWORD
@@ -155,9 +196,11 @@ def test_byoc_sql_takes_the_same_steps(servers):
 
         run("CREATE TABLE typed ENGINE = MergeTree ORDER BY id AS SELECT 7 AS id")
         run("ALTER TABLE typed ADD COLUMN b Int8, MODIFY COMMENT 'x'")
+        run("CREATE MATERIALIZED VIEW of_typed ENGINE = Log POPULATE AS SELECT id FROM typed")
         with pytest.raises(CliError, match="already exists"):
             run("CREATE TABLE typed ORDER BY id AS SELECT 8 AS id")
     assert servers["a"].query("SELECT * FROM typed") == "7\t0"
+    assert servers["a"].query("SELECT * FROM of_typed") == "7"
 
 
 def test_migrations_run_without_a_failed_query(ingress, servers):
@@ -218,7 +261,13 @@ def test_a_database_is_emptied(ingress, servers):
 
 
 @pytest.mark.parametrize(
-    ("name", "compress"), [("gzip", gzip.compress), ("deflate", zlib.compress)]
+    ("name", "compress"),
+    [
+        ("gzip", gzip.compress),
+        ("deflate", zlib.compress),
+        ("zstd", zstandard.compress),
+        ("lz4", lz4.frame.compress),
+    ],
 )
 def test_compressed_requests(ingress, name, compress):
     def sql(statement: str) -> str:

@@ -1,0 +1,30 @@
+"""Puts the statement that a client has sent into the query log, beside its translation.
+
+All requests for one statement have the same mark in their Referer header, which the log keeps. The
+first one has the typed text, and the last one the result that the client got. The text is sent as
+`EXPLAIN AST`, which runs nothing, because the server hides secrets only in queries that it parses.
+"""
+
+from __future__ import annotations
+
+import uuid
+
+from clickhouse_byoc.contract.ingress import HELPER_QUERY
+from clickhouse_byoc.sql.refusals import Form
+
+MARK_PREFIX = "byoc-statement-"
+RECORD_PREFIX = f"{HELPER_QUERY}record-"
+"""Of the ids of queries that exist only for the log. One can end with `:` and an error code."""
+
+
+def new_mark() -> str:
+    return f"{MARK_PREFIX}{uuid.uuid4()}"
+
+
+def text_record(typed: bytes) -> Form:
+    return Form(b"EXPLAIN AST " + typed, {"query_id": f"{RECORD_PREFIX}{uuid.uuid4()}"})
+
+
+def result_record(code: str) -> Form:
+    """For a result other than that of the last request, as after the cleanup of a failed step."""
+    return Form(b"SELECT 1", {"query_id": f"{RECORD_PREFIX}{uuid.uuid4()}:{code}"})
