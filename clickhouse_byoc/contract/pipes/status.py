@@ -20,7 +20,7 @@ from clickhouse_byoc.contract.schemas.parts import (
 MAX_BAD_FILES = 20
 MAX_MESSAGE_CHARS = 1000
 IGNORED_NOTE = "fieldsWithoutColumn"
-"""Those of the newest file."""
+"""Those of the newest file, or of samples of the messages."""
 
 
 class PipePhase(StrEnum):

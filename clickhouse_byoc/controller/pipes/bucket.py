@@ -15,12 +15,7 @@ from operator import attrgetter
 
 from clickhouse_byoc.contract.model import Warehouse
 from clickhouse_byoc.contract.pipes.model import BucketSource, Pipe
-from clickhouse_byoc.contract.pipes.status import (
-    IGNORED_NOTE,
-    MAX_BAD_FILES,
-    MAX_MESSAGE_CHARS,
-    Figures,
-)
+from clickhouse_byoc.contract.pipes.status import MAX_BAD_FILES, Figures
 from clickhouse_byoc.controller.clickhouse.sql_client import RejectedError, Sql, SqlError
 from clickhouse_byoc.controller.cluster import Peer
 from clickhouse_byoc.controller.keeper_recovery.keeper_client import KeeperSession
@@ -32,6 +27,7 @@ from clickhouse_byoc.warehouses.pipes.connection import bucket_connection
 from clickhouse_byoc.warehouses.pipes.decision import FIGURES_INTERVAL
 from clickhouse_byoc.warehouses.pipes.failures import find_failure, is_insert_error, summary
 from clickhouse_byoc.warehouses.pipes.fields import Layout
+from clickhouse_byoc.warehouses.pipes.new_fields import ignored_note
 from clickhouse_byoc.warehouses.pipes.reading import Problem, Reading
 
 LISTING_INTERVAL, LISTING_INTERVAL_ONCE = timedelta(seconds=10), timedelta(seconds=1)
@@ -110,12 +106,7 @@ class BucketDriver:
             names = self.sampled.of(
                 pipe.uid, queues.digest, queues.site.now, SAMPLING_INTERVAL, read_names
             )
-            ignored = {name for name in names if name.lower() not in set(map(str.lower, taken))}
-            noted |= (
-                {IGNORED_NOTE: ", ".join(sorted(ignored - {""}))[:MAX_MESSAGE_CHARS]}
-                if names
-                else {}
-            )
+            noted |= ignored_note(pipe, names) if names else {}
         return replace(reading, notes={**reading.notes, **noted})
 
     def list_files(self, queues: QueueTables, readers: Sequence[Peer]) -> files.Files | Problem:

@@ -3,16 +3,18 @@
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
+from operator import attrgetter
 
 from clickhouse_byoc.contract.destinations import DestinationError, Resolver, check_advertised
 from clickhouse_byoc.contract.pipes.model import KafkaSource
-from clickhouse_byoc.contract.pipes.status import Figures
+from clickhouse_byoc.contract.pipes.status import IGNORED_NOTE, Figures, PipePhase
 from clickhouse_byoc.controller.clickhouse.sql_client import Sql
 from clickhouse_byoc.controller.cluster import Peer
+from clickhouse_byoc.controller.pipes.listener import Listener
 from clickhouse_byoc.controller.pipes.queue_tables import QueueTables
 from clickhouse_byoc.controller.pipes.recent import Recent
 from clickhouse_byoc.controller.pipes.source import Site
-from clickhouse_byoc.warehouses.pipes import kafka, tables
+from clickhouse_byoc.warehouses.pipes import kafka, new_fields, tables
 from clickhouse_byoc.warehouses.pipes.connection import kafka_connection
 from clickhouse_byoc.warehouses.pipes.decision import FIGURES_INTERVAL
 from clickhouse_byoc.warehouses.pipes.failures import find_failure
@@ -23,6 +25,7 @@ from clickhouse_byoc.warehouses.pipes.reading import Problem, Reading
 class KafkaDriver:
     sql: Sql
     resolve: Resolver
+    listener: Listener
     written: Recent[Figures] = field(default_factory=Recent)
     gaps: Recent[list[str]] = field(default_factory=Recent)
 
@@ -30,7 +33,9 @@ class KafkaDriver:
         queues, pipe = QueueTables(sql=self.sql, site=site), site.pipe
         readers = queues.readers
         if not readers:
-            return Reading(halted=queues.halted)
+            return Reading(
+                halted=queues.halted, notes={} if pipe.is_current else {IGNORED_NOTE: ""}
+            )
         query = kafka.consumers_query(pipe)
         consumers = [kafka.consumer_from(row) for r in readers for row in queues.rows(r, query)]
         measure = partial(written_figures, queues, readers)
@@ -41,6 +46,10 @@ class KafkaDriver:
         assert isinstance(pipe.source, KafkaSource)
         is_settled = pipe.source.from_beginning or kafka.START_NOTE in pipe.status.notes
         has_joined = is_settled and any(each.partitions for each in consumers)
+        # Listening takes a moment, for which a stop or the report of a fault must not wait.
+        is_calm = not (pipe.deleting or pipe.stop_wanted or kafka.errors_of(consumers))
+        if has_joined and is_calm and pipe.status.phase is not PipePhase.PROVISIONING:
+            notes |= self.listener.note(queues, min(readers, key=attrgetter("rid")))
         return Reading(
             in_place=queues.are_in_place(queues.mark_for(queues.read_layout())),
             starting=None if has_joined else kafka.JOINING,
@@ -71,6 +80,11 @@ class KafkaDriver:
             queues.clear(peer)
         shared = tables.managed_tables(pipe)
         shared[pipe.destination.error_table] = tables.create_error_table(pipe)
+        # A replica that has the collection of the queue then also has this earlier one.
+        queues.add_collection(
+            new_fields.listener_collection(pipe, queues.digest),
+            new_fields.listener_connection(pipe, pipe.source, site.credentials),
+        )
         queues.prepare(kafka_connection(pipe, pipe.source, site.credentials), shared)
         keep = queues.names.collection(queues.digest)
         queues.drop_collections(queues.answering_replica(), keep=keep)
@@ -78,7 +92,7 @@ class KafkaDriver:
         statements = tables.kafka_tables(layout, queues.digest, queues.mark_for(layout), starts)
         for peer in others:
             if peer in site.serving:
-                queues.create(peer, statements)
+                queues.create(peer, [new_fields.create_listener(pipe, queues.digest), *statements])
 
     def halt(self, site: Site) -> None:
         QueueTables(sql=self.sql, site=site).halt()
@@ -86,6 +100,7 @@ class KafkaDriver:
     def remove(self, site: Site) -> bool:
         self.written.forget(site.pipe.uid)
         self.gaps.forget(site.pipe.uid)
+        self.listener.forget(site.pipe.uid)
         return QueueTables(sql=self.sql, site=site).remove_collections()
 
 

@@ -123,7 +123,10 @@ class QueueTables:
                 self.define(first, statement)
         if pipe.destination.table not in {*existing, *shared}:
             raise PipeRefusedError("NoTable", f"table {self.names.destination} does not exist")
-        name = self.names.collection(self.digest)
+        self.add_collection(self.names.collection(self.digest), connection)
+
+    def add_collection(self, name: str, connection: Mapping[str, str]) -> None:
+        first = self.answering_replica()
         if name not in self.collections(first):
             self.define(first, create_collection(name, connection))
 
@@ -154,8 +157,10 @@ class QueueTables:
             raise error
 
     def drop_collections(self, peer: Peer, *, keep: str = "") -> None:
-        for name in self.collections(peer) - {keep}:
-            self.sql.run(self.login, peer.address, drop_collection(name))
+        """`keep` is the start of the names that stay."""
+        for name in self.collections(peer):
+            if not (keep and name.startswith(keep)):
+                self.sql.run(self.login, peer.address, drop_collection(name))
 
     def remove_collections(self) -> bool:
         """False if the warehouse stays, and has no replica to do it."""

@@ -62,6 +62,8 @@ PATH = "concat('/', source._path)"
 ELEMENT = "_pipe_element"
 PROBLEM = "_pipe_problem"
 """An alias in the query: why the record is bad, or empty."""
+IS_BAD = "_pipe_is_bad"
+"""An alias that tells the same without building a text."""
 
 
 def format_settings(pipe: Pipe) -> dict[str, str | int]:
@@ -203,6 +205,10 @@ class Layout:
                 and "String" not in kind
             ):
                 problems[f"{text_alias} IS NULL"] = f"concat({cannot}, 'an empty value')"
+        is_empty = f"{given} IS NULL" if as_text else ""
+        if as_text and read_as == "String" and not clause:  # the same, without copies of the text
+            is_empty = f"empty({raw(name)})"
+            value = raw(name) if bare_type(kind) == "String" else value
         return Field(
             name=name,
             column=column,
@@ -211,7 +217,7 @@ class Layout:
             value=f"CAST({value}, {literal(kind)})",
             aliases=aliases,
             problems={} if bare_type(kind) == "String" else problems,
-            is_empty=f"{given} IS NULL" if as_text else "",
+            is_empty=is_empty,
         )
 
     @property
@@ -247,8 +253,8 @@ class Layout:
         named = {name: text for each in self.fields for name, text in each.aliases.items()}
         named |= {f"_pipe_bad{n}": f"ifNull({when}, 0)" for n, when in enumerate(problems)}
         cases = "".join(f"_pipe_bad{n}, {text}, " for n, text in enumerate(problems.values()))
-        any_bad = " OR ".join(f"_pipe_bad{n}" for n in range(len(problems)))
-        named[PROBLEM] = f"if({any_bad}, ifNull(multiIf({cases}''), ''), '')" if cases else "''"
+        named[IS_BAD] = " OR ".join(f"_pipe_bad{n}" for n in range(len(problems))) or "0"
+        named[PROBLEM] = f"if({IS_BAD}, ifNull(multiIf({cases}''), ''), '')" if cases else "''"
         return ", ".join(f"{text} AS {name}" for name, text in named.items())
 
     @property

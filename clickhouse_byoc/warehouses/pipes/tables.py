@@ -22,13 +22,14 @@ from clickhouse_byoc.contract.pipes.model import (
     Pipe,
 )
 from clickhouse_byoc.warehouses.pipes.failures import BAD_RECORD, BAD_VALUE, REGISTRY_DOWN
-from clickhouse_byoc.warehouses.pipes.fields import PROBLEM, Layout, Settings
+from clickhouse_byoc.warehouses.pipes.fields import IS_BAD, PROBLEM, Layout, Settings
 from clickhouse_byoc.warehouses.server.sharing_statements import table_in
 from clickhouse_byoc.warehouses.server.statements import identifier, literal
 
 CREATE_DATABASE = f"CREATE DATABASE IF NOT EXISTS {LOCAL_DATABASE} ENGINE = Memory"
-QUEUE, FEED, INBOX, ROWS, ERRORS = PARTS = ("queue", "feed", "inbox", "rows", "errors")
+PARTS = ("queue", "feed", "inbox", "rows", "errors", "listener")
 """In the order in which they are removed. A queue that outlives its view can skip a batch."""
+QUEUE, FEED, INBOX, ROWS, ERRORS, LISTENER = PARTS
 
 ERROR_COLUMNS = {
     "topic": ("String", "_topic"),
@@ -125,10 +126,11 @@ def bucket_tables(layout: Layout, digest: str, mark: str) -> list[str]:
     """A bad record fails its batch, with an error that names its file."""
     pipe, names = layout.pipe, Names(layout.pipe)
     named = f"concat('{BAD_RECORD} ', hex(source._path), ' ', hex(left({PROBLEM}, 200)))"
+    check = f"if({IS_BAD}, toUInt8(if({PROBLEM} = '', '1', {named})), 1)"
     return [
         create_bucket_queue(layout, digest, names.keeper_path) + comment(mark),
         create_view(names, FEED, names.destination, layout.values, QUEUE, layout.aliases)
-        + f" WHERE {require_columns(pipe)} AND toUInt8(if({PROBLEM} = '', '1', {named}))",
+        + f" WHERE {require_columns(pipe)} AND {check}",
     ]
 
 
