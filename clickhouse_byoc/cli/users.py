@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
+from clickhouse_byoc.cli.deployments.options import YesOption
 from clickhouse_byoc.cli.options import JsonOption, NamespaceOption
 from clickhouse_byoc.cli.output import column, json_value, print_json, print_line, print_table, say
 from clickhouse_byoc.cli.stack import StackOption
@@ -19,7 +20,6 @@ ServiceArgument = Annotated[
     str, typer.Argument(metavar="SERVICE", help="Any service of the warehouse: they share users.")
 ]
 UserArgument = Annotated[str, typer.Argument(metavar="USER", help="Name of the user.")]
-YesOption = Annotated[bool, typer.Option("--yes", "-y", help="Do not ask.")]
 
 app = typer.Typer(
     name="user",

@@ -1,4 +1,4 @@
-"""`byoc pipe`: create, list, show, stop, start and delete pipes."""
+"""`byoc pipe`: create, list, show, stop, start, retry and delete pipes."""
 
 from __future__ import annotations
 
@@ -7,6 +7,7 @@ from typing import Annotated
 
 import typer
 
+from clickhouse_byoc.cli.deployments.options import YesOption
 from clickhouse_byoc.cli.errors import CliError
 from clickhouse_byoc.cli.options import (
     TIMEOUT_MINUTES,
@@ -138,13 +139,18 @@ def retry(
         return
     print_line(f"Messages loaded: {messages.loaded:,}. Still rejected: {messages.rejected:,}.")
     if messages.rejected:
-        raise CliError(f"One of them: {messages.error}", "They stay in the error table.")
+        place = pipes.get(name).destination
+        raise CliError(
+            f"A message is still rejected: {messages.error}",
+            f"The table {place.database}.{place.error_table} keeps these messages. Remove the"
+            f" cause, and run `byoc pipe retry {name}` again.",
+        )
 
 
 @app.command()
 def delete(
     name: PipeArgument,
-    yes: Annotated[bool, typer.Option("--yes", "-y", help="Do not ask.")] = False,
+    yes: YesOption = False,
     keep_slot: Annotated[
         bool, typer.Option("--keep-slot", help="Do not drop the replication slot in PostgreSQL.")
     ] = False,

@@ -111,7 +111,8 @@ def report_outcome(pipes: Pipes, name: str, *, timeout_minutes: int | None, as_j
 def refuse_failed(pipe: Pipe) -> None:
     name, status = pipe.name, pipe.status
     if status.phase == "Failed":
-        remedy = f"Remove the cause and run `byoc pipe start {name}`, or delete the pipe."
+        verb = "retry" if status.reason == "BadFiles" else "start"
+        remedy = f"Remove the cause and run `byoc pipe {verb} {name}`, or delete the pipe."
         if status.reason == "DefinitionRefused":
             remedy += " To correct an option, delete it and create it again."
         raise CliError(f"Pipe {name} has failed: {status.message}", remedy)

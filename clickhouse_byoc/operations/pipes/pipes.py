@@ -173,8 +173,14 @@ class Pipes:
         """Changes the spec and starts the pipe, which reads its bad files again. For Kafka, it
         loads the rejected messages and returns their numbers."""
         pipe = self.get(name)
-        if pipe.kind is SourceKind.POSTGRES or pipe.status.phase is PipePhase.COMPLETED:
-            raise InvalidRequestError(f"Pipe {name} has no rejected files or messages.")
+        if pipe.kind is SourceKind.POSTGRES:
+            raise InvalidRequestError(
+                f"Pipe {name} reads PostgreSQL, so it has no rejected files or messages.",
+                f"`byoc pipe start {name}` continues it, and `byoc pipe resync {name}` loads its"
+                " tables again.",
+            )
+        if pipe.status.phase is PipePhase.COMPLETED:
+            raise InvalidRequestError(f"Pipe {name} is completed, and has no rejected files.")
         again = {"desired": "Running", "restartToken": new_token()}
         pipe = pipe_from(self.update(name, patch | again))
         if pipe.kind is SourceKind.BUCKET:
@@ -277,6 +283,8 @@ def is_done(pipe: Pipe | None) -> bool:
 
 def describe(pipe: Pipe) -> str:
     status = pipe.status
+    if not pipe.is_current:  # the status is from before the change
+        return "Waiting for the controller"
     return f"{status.phase}: {status.message}" if status.message else status.phase.value
 
 

@@ -9,7 +9,7 @@ from typing import Any
 from clickhouse_byoc.contract.pipes.model import BucketSource, Pipe
 from clickhouse_byoc.contract.pipes.status import BadFile
 from clickhouse_byoc.warehouses.pipes.failures import is_fault_of_file, names_bad_record, summary
-from clickhouse_byoc.warehouses.pipes.fields import WITH_HEADER
+from clickhouse_byoc.warehouses.pipes.fields import WITH_HEADER, format_settings
 from clickhouse_byoc.warehouses.pipes.reading import Problem, Reading
 from clickhouse_byoc.warehouses.pipes.tables import QUEUE, Names, function_name
 from clickhouse_byoc.warehouses.server.statements import identifier, literal
@@ -96,7 +96,10 @@ WHERE _size > 0 SETTINGS max_execution_time = {LISTING_TIMEOUT_S}, s3_retry_atte
 
 def field_names_query(pipe: Pipe, source: BucketSource, digest: str, path: str) -> str:
     """Of one file, as `names`. Empty for a format whose names cannot be read on their own."""
-    separator = literal("\t" if source.format.startswith("Tab") else source.delimiter or ",")
+    options, is_tsv = format_settings(pipe), source.format.startswith("Tab")
+    separator = literal("\t" if is_tsv else str(options.get("format_csv_delimiter", ",")))
+    titles = str(options.get(f"input_format_{'tsv' if is_tsv else 'csv'}_skip_first_lines", 0))
+    skipped = int(titles) if source.format in WITH_HEADER and titles.isdecimal() else 0
     header = f"arrayMap(name -> trim(BOTH '\" \r\ufeff' FROM name), splitByChar({separator}, line))"
     ways = {
         "JSONEachRow": ("JSONAsString", "JSONExtractKeys(json)", 1000),
@@ -111,7 +114,7 @@ def field_names_query(pipe: Pipe, source: BucketSource, digest: str, path: str) 
     )
     return (
         f"SELECT groupUniqArrayArray(found) AS names FROM (SELECT {names} AS found FROM {files}"  # noqa: S608
-        f" WHERE _path = {literal(path)} LIMIT {rows})"
+        f" WHERE _path = {literal(path)} LIMIT {rows} OFFSET {skipped})"
         f" SETTINGS max_execution_time = {LISTING_TIMEOUT_S}, s3_retry_attempts = 2"
     )
 

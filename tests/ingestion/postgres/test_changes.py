@@ -13,9 +13,9 @@ import pytest
 
 from clickhouse_byoc.contract.names import NAMESPACE
 from clickhouse_byoc.contract.pipes.status import PipeStatus
-from clickhouse_byoc.operations.pipes.postgres import compare_tables
 from clickhouse_byoc.warehouses.pipes.postgres.catalog import pg_literal
 from clickhouse_byoc.warehouses.pipes.postgres.tables import Objects
+from tests.ingestion.pipes.commands import byoc
 from tests.ingestion.pipes.lab import Lab
 from tests.ingestion.postgres.database import CREDENTIALS, SESAME, Postgres
 from tests.ingestion.postgres.fake_kubelet import FakeKubelet
@@ -225,16 +225,18 @@ def restart_each_side(shop: Shop) -> None:
 
 
 def verify(shop: Shop) -> None:
-    def different() -> list[str]:
-        with shop.lab.replica(CREDENTIALS) as replica:
-            found = compare_tables(replica, shop.lab.pipe("shop"))
-        return [each.table for each in found if each.different_groups]
-
     shop.postgres.run(f"ALTER TABLE {ODD} ADD span interval NOT NULL DEFAULT '1 day 2.5 seconds'")
     shop.equal("event, span IS NULL OR NULL", ODD, "odd one")
-    assert different() == []
+    assert byoc(shop.lab, "pipe", "verify", "shop").ok().out.count("equal") == len(TABLES)
     shop.lab["a"].query("ALTER TABLE orders UPDATE body = 'x' WHERE id = 50", mutations_sync=1)
-    assert different() == ["orders"]
+    shown = byoc(shop.lab, "pipe", "verify", "shop")
+    assert (shown.code, shown.out.count("different")) == (1, 1)
+    assert "differ from the source: orders." in shown.err
+    assert "byoc pipe resync shop" in shown.err
+    with shop.lab.lock:  # so that the controller logs nothing into the output
+        found = json.loads(byoc(shop.lab, "pipe", "verify", "shop", "--json").out)
+    assert [each["table"] for each in found if each["differentGroups"]] == ["orders"]
+    assert "byoc pipe resync shop" in byoc(shop.lab, "pipe", "retry", "shop").err
 
 
 def change_rows_without_the_log(shop: Shop) -> None:
