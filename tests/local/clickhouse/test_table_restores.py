@@ -113,15 +113,19 @@ def test_no_table_is_changed_even_if_it_appears_meanwhile(shop):
 def test_merges_run_on_the_replica_that_copied_also_if_another_one_renames(shop):
     ask(shop, Selection(table="orders", new_name="again").request("base").as_text())
     copier = go_on(shop, lambda state: state.step is Step.RENAMING).replica
-    shop.stage.kube.present(WAREHOUSE, KEY.namespace, KEY.name)["status"]["tableRestore"].update(
-        replica=next(each.rid for each in shop.source if each.rid != copier)
-    )
+    cluster = shop.stage.world.cluster
+    other = next(p.rid for p in cluster.peers(cluster.services_of(KEY)) if p.rid != copier)
+    status = shop.stage.kube.present(WAREHOUSE, KEY.namespace, KEY.name)["status"]
+    status["tableRestore"]["replica"] = other
     assert go_on(shop).step is Step.DONE
-    [server] = [each for each in shop.source if each.rid == copier]
-    server.query("INSERT INTO again VALUES (6000)")
-    server.query("OPTIMIZE TABLE again FINAL", alter_sync=0)
-    parts = "SELECT count() FROM system.parts WHERE table = 'again' AND active"
-    wait_for(lambda: server.query(parts) == "3", within_s=30, what="the merge")
+    shop.source[0].query("INSERT INTO again VALUES (6000)")
+    shop.source[0].query("OPTIMIZE TABLE again FINAL", alter_sync=0)
+    merged = "SELECT count(), sum(rows) FROM system.parts WHERE table = 'again' AND active"
+    wait_for(
+        lambda: {each.query(merged) for each in shop.source} == {"3\t3001"},
+        within_s=10,
+        what="the merge on both replicas",
+    )
 
 
 def test_a_dropped_view_comes_back_but_never_beside_itself(shop):
