@@ -20,7 +20,7 @@ from clickhouse_byoc.contract.schemas.parts import (
 MAX_BAD_FILES = 20
 MAX_MESSAGE_CHARS = 1000
 IGNORED_NOTE = "fieldsWithoutColumn"
-"""This note lists the fields of the newest file that have no column."""
+"""This note lists the fields without a column, in the newest file or in samples of messages."""
 
 
 class PipePhase(StrEnum):

@@ -110,6 +110,24 @@ def test_no_table_is_changed_even_if_it_appears_meanwhile(shop):
     assert tables(shop) == {"orders", "totals", "counting", "late"}
 
 
+def test_merges_run_on_the_replica_that_copied_also_if_another_one_renames(shop):
+    ask(shop, Selection(table="orders", new_name="again").request("base").as_text())
+    copier = go_on(shop, lambda state: state.step is Step.RENAMING).replica
+    cluster = shop.stage.world.cluster
+    other = next(p.rid for p in cluster.peers(cluster.services_of(KEY)) if p.rid != copier)
+    status = shop.stage.kube.present(WAREHOUSE, KEY.namespace, KEY.name)["status"]
+    status["tableRestore"]["replica"] = other
+    assert go_on(shop).step is Step.DONE
+    shop.source[0].query("INSERT INTO again VALUES (6000)")
+    shop.source[0].query("OPTIMIZE TABLE again FINAL", alter_sync=0)
+    merged = "SELECT count(), sum(rows) FROM system.parts WHERE table = 'again' AND active"
+    wait_for(
+        lambda: {each.query(merged) for each in shop.source} == {"3\t3001"},
+        within_s=10,
+        what="the merge on both replicas",
+    )
+
+
 def test_a_dropped_view_comes_back_but_never_beside_itself(shop):
     server = shop.source[0]
     assert "outside the restore" in restore(shop, table="counting", new_name="twice").message
