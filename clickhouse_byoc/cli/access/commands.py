@@ -9,6 +9,7 @@ import typer
 
 from clickhouse_byoc.cli.access.requests import register
 from clickhouse_byoc.cli.config import StackFileOption, read_stack, stack_file, usage_errors
+from clickhouse_byoc.cli.deployments.options import YesOption
 from clickhouse_byoc.common.folders import CODE
 
 if TYPE_CHECKING:
@@ -20,8 +21,6 @@ app = typer.Typer(
     no_args_is_help=True,
     add_completion=False,
 )
-
-Yes = Annotated[bool, typer.Option("--yes", "-y", help="Do not ask.")]
 
 
 @app.command()
@@ -118,7 +117,7 @@ def render(
 
 
 @app.command()
-def shrink(stack: StackFileOption = None, yes: Yes = False) -> None:
+def shrink(stack: StackFileOption = None, yes: YesOption = False) -> None:
     """Reduce the operator's permissions to daily operation, without setup and deletion."""
     from clickhouse_byoc.operations.deployments.operator_access import Level
 
@@ -126,7 +125,7 @@ def shrink(stack: StackFileOption = None, yes: Yes = False) -> None:
 
 
 @app.command()
-def revoke(stack: StackFileOption = None, yes: Yes = False) -> None:
+def revoke(stack: StackFileOption = None, yes: YesOption = False) -> None:
     """Revoke the operator's access at once. Services keep running."""
     from clickhouse_byoc.operations.deployments.operator_access import Level
 
@@ -134,7 +133,7 @@ def revoke(stack: StackFileOption = None, yes: Yes = False) -> None:
 
 
 @app.command()
-def restore(stack: StackFileOption = None, yes: Yes = False) -> None:
+def restore(stack: StackFileOption = None, yes: YesOption = False) -> None:
     """Restore the permissions removed by `shrink` or `revoke`."""
     from clickhouse_byoc.operations.deployments.operator_access import Level
 

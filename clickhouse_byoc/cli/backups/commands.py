@@ -10,6 +10,7 @@ import typer
 from clickhouse_byoc.cli.backups import restoring as backup_restoring
 from clickhouse_byoc.cli.backups import table_restores
 from clickhouse_byoc.cli.backups.trust_policy import trust_policy
+from clickhouse_byoc.cli.deployments.options import YesOption
 from clickhouse_byoc.cli.options import JsonOption, NamespaceOption, TimeoutOption, WaitOption
 from clickhouse_byoc.cli.output import print_json, print_line, say
 from clickhouse_byoc.cli.stack import StackOption
@@ -118,7 +119,7 @@ def delete(
             "--keep-files", help="Remove only the record and keep the files in the bucket."
         ),
     ] = False,
-    yes: Annotated[bool, typer.Option("--yes", "-y", help="Do not ask.")] = False,
+    yes: YesOption = False,
     stack: StackOption = None,
     namespace: NamespaceOption = NAMESPACE,
     wait: WaitOption = True,

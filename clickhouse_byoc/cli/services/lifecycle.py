@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
+from clickhouse_byoc.cli.deployments.options import YesOption
 from clickhouse_byoc.cli.options import (
     TIMEOUT_MINUTES,
     CopyTimeoutOption,
@@ -233,7 +234,7 @@ def rename(
 
 def delete(
     name: NameArgument,
-    yes: Annotated[bool, typer.Option("--yes", "-y", help="Do not ask.")] = False,
+    yes: YesOption = False,
     stack: StackOption = None,
     namespace: NamespaceOption = NAMESPACE,
     wait: WaitOption = True,

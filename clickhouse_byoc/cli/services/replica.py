@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
+from clickhouse_byoc.cli.deployments.options import YesOption
 from clickhouse_byoc.cli.errors import CliError
 from clickhouse_byoc.cli.options import JsonOption, NamespaceOption
 from clickhouse_byoc.cli.output import print_facts, print_json, print_line, say
@@ -144,7 +145,7 @@ def events(
 @app.command()
 def discard(
     rid: ReplicaArgument,
-    yes: Annotated[bool, typer.Option("--yes", "-y", help="Do not ask.")] = False,
+    yes: YesOption = False,
     dry_run: Annotated[
         bool, typer.Option("--dry-run", help="Only show what would be lost.")
     ] = False,

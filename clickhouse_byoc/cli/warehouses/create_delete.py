@@ -7,6 +7,7 @@ from typing import Annotated
 
 import typer
 
+from clickhouse_byoc.cli.deployments.options import YesOption
 from clickhouse_byoc.cli.errors import CliError
 from clickhouse_byoc.cli.options import (
     TIMEOUT_MINUTES,
@@ -127,7 +128,7 @@ def create(
 
 def delete(
     name: WarehouseArgument,
-    yes: Annotated[bool, typer.Option("--yes", "-y", help="Do not ask.")] = False,
+    yes: YesOption = False,
     stack: StackOption = None,
     namespace: NamespaceOption = NAMESPACE,
     wait: WaitOption = True,

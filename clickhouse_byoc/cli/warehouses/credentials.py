@@ -2,10 +2,7 @@
 
 from __future__ import annotations
 
-from typing import Annotated
-
-import typer
-
+from clickhouse_byoc.cli.deployments.options import YesOption
 from clickhouse_byoc.cli.options import NamespaceOption, WarehouseArgument
 from clickhouse_byoc.cli.output import print_line, say
 from clickhouse_byoc.cli.stack import StackOption
@@ -14,7 +11,7 @@ from clickhouse_byoc.contract.names import NAMESPACE
 
 def reset_credentials(
     name: WarehouseArgument,
-    yes: Annotated[bool, typer.Option("--yes", "-y", help="Do not ask.")] = False,
+    yes: YesOption = False,
     stack: StackOption = None,
     namespace: NamespaceOption = NAMESPACE,
 ) -> None:

@@ -11,6 +11,7 @@ from typing import Annotated
 
 import typer
 
+from clickhouse_byoc.cli.deployments.options import YesOption
 from clickhouse_byoc.cli.errors import EXIT_FAILED, CliError, UsageError
 from clickhouse_byoc.cli.options import JsonOption, NamespaceOption, WarehouseArgument
 from clickhouse_byoc.cli.output import print_json, say
@@ -83,7 +84,7 @@ def import_database(
         ),
     ] = None,
     dry_run: Annotated[bool, typer.Option("--dry-run", help="Only print the plan.")] = False,
-    yes: Annotated[bool, typer.Option("--yes", "-y", help="Do not ask.")] = False,
+    yes: YesOption = False,
     stack: StackOption = None,
     namespace: NamespaceOption = NAMESPACE,
     as_json: JsonOption = False,

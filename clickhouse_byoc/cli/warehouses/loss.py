@@ -3,10 +3,9 @@
 from __future__ import annotations
 
 from datetime import timedelta
-from typing import TYPE_CHECKING, Annotated
+from typing import TYPE_CHECKING
 
-import typer
-
+from clickhouse_byoc.cli.deployments.options import YesOption
 from clickhouse_byoc.cli.errors import CliError
 from clickhouse_byoc.cli.options import (
     TIMEOUT_MINUTES,
@@ -49,7 +48,7 @@ def restore_parts(
 
 def acknowledge_loss(
     name: WarehouseArgument,
-    yes: Annotated[bool, typer.Option("--yes", "-y", help="Do not ask.")] = False,
+    yes: YesOption = False,
     stack: StackOption = None,
     namespace: NamespaceOption = NAMESPACE,
     timeout: TimeoutOption = TIMEOUT_MINUTES,

@@ -3,10 +3,8 @@
 from __future__ import annotations
 
 from datetime import timedelta
-from typing import Annotated
 
-import typer
-
+from clickhouse_byoc.cli.deployments.options import YesOption
 from clickhouse_byoc.cli.options import (
     TIMEOUT_MINUTES,
     JsonOption,
@@ -35,7 +33,7 @@ Rows of Memory and Buffer tables are lost with the restart."""
 
 def recover_keeper(
     name: WarehouseArgument,
-    yes: Annotated[bool, typer.Option("--yes", "-y", help="Do not ask.")] = False,
+    yes: YesOption = False,
     stack: StackOption = None,
     namespace: NamespaceOption = NAMESPACE,
     wait: WaitOption = True,

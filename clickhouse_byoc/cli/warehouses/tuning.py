@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
+from clickhouse_byoc.cli.deployments.options import YesOption
 from clickhouse_byoc.cli.errors import UsageError
 from clickhouse_byoc.cli.options import NamespaceOption, WarehouseArgument
 from clickhouse_byoc.cli.output import column, print_line, print_table, say
@@ -20,7 +21,7 @@ if TYPE_CHECKING:
 
 def pack_parts(
     name: WarehouseArgument,
-    yes: Annotated[bool, typer.Option("--yes", "-y", help="Do not ask.")] = False,
+    yes: YesOption = False,
     stack: StackOption = None,
     namespace: NamespaceOption = NAMESPACE,
 ) -> None:
