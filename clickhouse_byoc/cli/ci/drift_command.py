@@ -8,12 +8,12 @@ from typing import TYPE_CHECKING
 import typer
 
 from clickhouse_byoc.cli.ci.options import EXIT_DRIFTED, OUT, OutOption
-from clickhouse_byoc.cli.ci.reports.markdown import code, first_lines
 from clickhouse_byoc.cli.deployments.drift import drift_advice, headline
 from clickhouse_byoc.cli.output import print_line, say
 from clickhouse_byoc.cli.stack import StackOption
 from clickhouse_byoc.operations.deployments.wording import WORDS, Tense
 from clickhouse_byoc.operations.plans.clouds import CLOUDS
+from clickhouse_byoc.operations.plans.markdown import code, first_lines
 
 if TYPE_CHECKING:
     from clickhouse_byoc.operations.deployments.progress import Changed

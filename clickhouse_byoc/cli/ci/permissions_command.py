@@ -51,7 +51,7 @@ def permissions(
 
 
 def markdown(changes: Sequence[PermissionChange]) -> str:
-    from clickhouse_byoc.cli.ci.reports.markdown import code
+    from clickhouse_byoc.operations.plans.markdown import code
     from clickhouse_byoc.operations.plans.permissions.wording import lines
 
     if not changes:

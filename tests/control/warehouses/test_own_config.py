@@ -70,7 +70,8 @@ def test_the_samples_have_every_key_that_the_product_can_write() -> None:
         each.tag for text in sample_configs() for each in ElementTree.fromstring(text).iter()
     }
     assert {"https_port", "disable_insertion_and_mutation"} < written
-    assert {key for key in written if isinstance(key, str)} - sampled == set()
+    users_may_replace = {"client", "caConfig", "loadDefaultCAFile"}  # the store's authority
+    assert {key for key in written if isinstance(key, str)} - sampled == users_may_replace
 
 
 INVALID: dict[str, tuple[Section, Section, str]] = {

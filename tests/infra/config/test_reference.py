@@ -72,9 +72,10 @@ def test_the_table_has_a_line_for_every_key_and_five_cells_each() -> None:
 
 
 def test_the_schema_is_one_of_a_stack_file() -> None:
-    aws, gcp, azure = json_schema()["properties"]["config"]["anyOf"]
+    aws, gcp, azure, existing = json_schema()["properties"]["config"]["anyOf"]
     assert {"byoc:name", "byoc:region", "byoc:account"} == set(aws["required"])
     assert {"byoc:name", "byoc:region", "byoc:project", "byoc:cloud"} == set(gcp["required"])
+    assert {"byoc:name", "byoc:cloud", "byoc:cluster", "byoc:storage"} == set(existing["required"])
     for model, schema in ((AwsStackConfig, aws), (GcpStackConfig, gcp), (AzureStackConfig, azure)):
         keys = {f"byoc:{field.alias}" for field in model.model_fields.values()}
         assert keys == set(schema["properties"])

@@ -10,12 +10,12 @@ from datetime import datetime
 from pathlib import Path
 from typing import Any
 
-from clickhouse_byoc.cli.ci.reports.markdown import code, escape_prose, table
 from clickhouse_byoc.cli.output import json_value
 from clickhouse_byoc.operations.deployments.events import Change
 from clickhouse_byoc.operations.deployments.wording import Tense, sentence
 from clickhouse_byoc.operations.durations import duration
 from clickhouse_byoc.operations.plans.actor import Actor
+from clickhouse_byoc.operations.plans.markdown import code, escape_prose, table
 from clickhouse_byoc.operations.plans.saved_plan import SHORT_DIGEST_LENGTH, Facts, SavedPlan
 
 

@@ -5,17 +5,17 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from itertools import groupby
 
-from clickhouse_byoc.cli.ci.reports.markdown import (
+from clickhouse_byoc.cli.output import pluralize
+from clickhouse_byoc.infra.state_layers import ORDER
+from clickhouse_byoc.operations.deployments.events import Change
+from clickhouse_byoc.operations.deployments.wording import WORDS, Tense, sentence
+from clickhouse_byoc.operations.plans.markdown import (
     code,
     details_block,
     escape_prose,
     first_lines,
     table,
 )
-from clickhouse_byoc.cli.output import pluralize
-from clickhouse_byoc.infra.state_layers import ORDER
-from clickhouse_byoc.operations.deployments.events import Change
-from clickhouse_byoc.operations.deployments.wording import WORDS, Tense, sentence
 from clickhouse_byoc.operations.plans.permissions.wording import lines as permission_lines
 from clickhouse_byoc.operations.plans.policy_results import Level, PolicyResult
 from clickhouse_byoc.operations.plans.review import Review

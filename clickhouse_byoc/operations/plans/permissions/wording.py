@@ -6,7 +6,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 
-from clickhouse_byoc.cli.ci.reports.markdown import code
+from clickhouse_byoc.operations.plans.markdown import code
 from clickhouse_byoc.operations.plans.permissions.diff import PermissionChange
 from clickhouse_byoc.operations.plans.permissions.rights import Condition, Right
 

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+import os
 import re
 from collections.abc import Iterable, Sequence
 
-from clickhouse_byoc.cli.redaction import redact
+from clickhouse_byoc.operations.redaction import redact
 
 SPECIAL = re.compile(r"([\\`*_{}\[\]<>#|~@])")
 MAX_TEXT_LENGTH = 300
@@ -13,7 +14,7 @@ MAX_TEXT_LENGTH = 300
 
 def code(text: str) -> str:
     """A code span, in which mentions, links and tags have no effect."""
-    flat = truncate(" ".join(redact(text).split())).replace("|", "\\|")
+    flat = truncate(" ".join(redact(text, os.environ).split())).replace("|", "\\|")
     longest = max((len(run) for run in re.findall(r"`+", flat)), default=0)
     fence = "`" * (longest + 1)
     pad = " " if longest else ""
@@ -22,7 +23,7 @@ def code(text: str) -> str:
 
 def escape_prose(text: str) -> str:
     """Escapes a sentence from another source but keeps its code spans."""
-    flat = truncate(" ".join(redact(text).split()), 3 * MAX_TEXT_LENGTH)
+    flat = truncate(" ".join(redact(text, os.environ).split()), 3 * MAX_TEXT_LENGTH)
     parts = re.split(r"(`[^`]+`)", flat)
     return "".join(
         code(part[1:-1]) if part[:1] == "`" and len(part) > 1 else SPECIAL.sub(r"\\\1", part)
