@@ -102,6 +102,7 @@ RECORDED = {
     "otelcol_exporter_sent_log_records",
     # the signer; tests/local/azure/test_signer.py reads it
     "byoc_signature_age_seconds",
+    "byoc_bucket_keys_refused",  # tests/stack_kubernetes reads it
     # Prometheus itself, of every target
     "up",
     "ALERTS",

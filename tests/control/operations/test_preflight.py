@@ -198,7 +198,7 @@ def result(outcome: Outcome, **more: str) -> CheckResult:
     return CheckResult(area="zones", subject="a", outcome=outcome, found="this", **more)
 
 
-OK, PROBLEM, UNKNOWN = map(result, Outcome)
+OK, PROBLEM, UNKNOWN = map(result, (Outcome.OK, Outcome.PROBLEM, Outcome.UNKNOWN))
 VERDICTS: dict[str, tuple[tuple[CheckResult, ...], tuple[bool | None, str]]] = {
     "all is well": ((OK, OK), (True, "a: this; a: this")),
     "one problem": (
