@@ -11,7 +11,7 @@ from typing import Any
 from clickhouse_byoc.errors import OperationError
 
 NO_PULUMI = (
-    "`byoc local up` builds it for the local cloud."
+    'For the local cloud, run `byoc local up` and `eval "$(byoc local env)"`.'
     " For other stacks, install it: https://www.pulumi.com/docs/install/"
 )
 

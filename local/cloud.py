@@ -352,5 +352,7 @@ def write_welcome(instance: Instance) -> None:
 Control plane  {instance.control_plane_url}
   sign in      {EMAIL}, with the password in {password}
   API key      . {key} && clickhousectl cloud --url $CLICKHOUSE_API_URL service list
+
+Commands that read the stack file, such as `byoc preflight`, first need: eval "$(byoc local env)"
 """,
     )

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Annotated
 import typer
 
 from clickhouse_byoc.cli.config import StackFileOption, stack_file, usage_errors
+from clickhouse_byoc.cli.output import pluralize
 
 if TYPE_CHECKING:
     from clickhouse_byoc.infra.preflight.account_check import CheckResult
@@ -79,4 +80,4 @@ def show(results: "Sequence[CheckResult]", *, every: bool) -> None:
     summary = ", ".join(
         f"{counted[mark]} {mark}" for mark in MARKS if counted[mark] or mark != "warning"
     )
-    console.print(f"{len(results)} findings: {summary}")
+    console.print(f"{pluralize(len(results), 'finding')}: {summary}")

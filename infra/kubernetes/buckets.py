@@ -61,7 +61,8 @@ def check_bucket(client: Any, purpose: str, name: str, *, writes: bool) -> Itera
         elif status == 404:
             yield problem(AREA, name, "It does not exist", "Create it, with versioning")
         else:
-            yield problem(AREA, name, f"The store refuses the keys: {error}", RIGHTS)
+            found = f"The store refuses the keys, or hides that there is no such bucket: {error}"
+            yield problem(AREA, name, found, f"Check its name in byoc:storage. {RIGHTS}")
         return
     yield ok(AREA, name, "The store accepts the keys")
     if purpose != "monitoring":

@@ -53,7 +53,7 @@ def resolver_results(api: Api, cluster: ClusterConfig) -> Iterator[CheckResult]:
         return any(api.list(f"/api/v1/{SYSTEM}/pods", labelSelector=f"k8s-app={app}"))
 
     if not cluster.dns_cidrs and (has_pods("node-local-dns") or not has_pods("kube-dns")):
-        found = "Pods do not ask the pods kube-dns, and the network policies would close any other"
+        found = "The cluster has another resolver than kube-dns, which network policies would block"
         yield problem(AREA, "DNS", found, "Add the resolvers' addresses to byoc:cluster.dnsCidrs")
 
 

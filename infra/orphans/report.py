@@ -16,7 +16,7 @@ def as_document(found: Scan) -> dict[str, Any]:
 def lines(name: str, found: Scan) -> list[str]:
     """Each resource with the command that deletes it, in an order that works."""
     if found.is_clean:
-        return [f"{name}: nothing is left in the account"]
+        return [f"{name}: nothing is left outside the state"]
     said = []
     if found.orphans:
         things = (

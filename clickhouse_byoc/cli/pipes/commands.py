@@ -136,6 +136,8 @@ def retry(
     messages = pipes.retry(name, reading_spec(format_options, strict))
     if messages is None:
         report_outcome(pipes, name, timeout_minutes=timeout if wait else None, as_json=False)
+        if pipes.get(name).status.figures.files_waiting:
+            say(f"Files are still waiting. `byoc pipe show {name}` lists those that fail again.")
         return
     print_line(f"Messages loaded: {messages.loaded:,}. Still rejected: {messages.rejected:,}.")
     if messages.rejected:

@@ -36,6 +36,7 @@ def print_pipes(pipes: Sequence[Pipe]) -> None:
 def print_pipe(pipe: Pipe) -> None:
     status = pipe.status
     figures = {name.replace("_", " "): getattr(status.figures, name) for name in FIGURES}
+    ignored = status.notes.get(IGNORED_NOTE, "")
     facts = {
         "pipe": pipe.name,
         "service": pipe.service,
@@ -44,7 +45,7 @@ def print_pipe(pipe: Pipe) -> None:
         "phase": status.phase.value,
         "reason": f"{status.reason}: {status.message}" if status.message else "",
         **{name: f"{value:,}" for name, value in figures.items() if value is not None},
-        "fields without a column": status.notes.get(IGNORED_NOTE, ""),
+        "fields that are not loaded": ignored and f"{ignored} (see docs/pipes.md#columns)",
         "error table": pipe.destination.error_table if status.figures.bad_records else "",
     }
     print_facts({name: value for name, value in facts.items() if value})

@@ -15,7 +15,7 @@ from operator import attrgetter
 
 from clickhouse_byoc.contract.model import Warehouse
 from clickhouse_byoc.contract.pipes.model import BucketSource, Pipe
-from clickhouse_byoc.contract.pipes.status import MAX_BAD_FILES, Figures
+from clickhouse_byoc.contract.pipes.status import IGNORED_NOTE, MAX_BAD_FILES, Figures
 from clickhouse_byoc.controller.clickhouse.sql_client import RejectedError, Sql, SqlError
 from clickhouse_byoc.controller.cluster import Peer
 from clickhouse_byoc.controller.keeper_recovery.keeper_client import KeeperSession
@@ -27,7 +27,7 @@ from clickhouse_byoc.warehouses.pipes.connection import bucket_connection
 from clickhouse_byoc.warehouses.pipes.decision import FIGURES_INTERVAL
 from clickhouse_byoc.warehouses.pipes.failures import find_failure, is_insert_error, summary
 from clickhouse_byoc.warehouses.pipes.fields import Layout
-from clickhouse_byoc.warehouses.pipes.new_fields import ignored_note
+from clickhouse_byoc.warehouses.pipes.new_fields import ignored_note, noted_fields
 from clickhouse_byoc.warehouses.pipes.reading import Problem, Reading
 
 LISTING_INTERVAL, LISTING_INTERVAL_ONCE = timedelta(seconds=10), timedelta(seconds=1)
@@ -60,6 +60,8 @@ class BucketDriver:
                 files_identical=before.files_identical,
             )
             notes = {TRACKED: "true"} if readers else {}
+            if not readers and not pipe.is_current:
+                notes[IGNORED_NOTE] = ""
             return Reading(halted=queues.halted, figures=kept, notes=notes)
         query = files.errors_query(pipe, site.now)
         rows = [row for peer in readers for row in queues.logged(peer, query)]
@@ -88,7 +90,8 @@ class BucketDriver:
     def with_fields(
         self, queues: QueueTables, peer: Peer, reading: Reading, found: files.Files
     ) -> Reading:
-        """Notes the fields that are in paths, and those of the newest file that no column takes."""
+        """Notes the fields that are in paths, and those of the newest file that no column takes.
+        These stay in the note, because a later file may lack them."""
         pipe, notes = queues.site.pipe, queues.site.pipe.status.notes
         taken = {each.name for each in Layout(pipe=pipe).fields}
         folders = taken & {*found.folders, *notes.get(FOLDERS_NOTE, "").split("/")}
@@ -103,10 +106,11 @@ class BucketDriver:
             return []
 
         if query and found.newest:
+            version = (queues.digest, found.newest)
             names = self.sampled.of(
-                pipe.uid, queues.digest, queues.site.now, SAMPLING_INTERVAL, read_names
+                pipe.uid, version, queues.site.now, SAMPLING_INTERVAL, read_names
             )
-            noted |= ignored_note(pipe, names) if names else {}
+            noted |= ignored_note(pipe, [*noted_fields(pipe), *names]) if names else {}
         return replace(reading, notes={**reading.notes, **noted})
 
     def list_files(self, queues: QueueTables, readers: Sequence[Peer]) -> files.Files | Problem:

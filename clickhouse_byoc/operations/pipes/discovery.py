@@ -35,7 +35,7 @@ from clickhouse_byoc.warehouses.pipes.values import bare_type, can_be_nullable, 
 ATTEMPTS = 3
 """Attempts to read messages. The first may end before the brokers have assigned partitions."""
 NUMBERS = ("Int64", "UInt64", "Float64")
-NAME_THEM = "Correct the source, or name the columns."
+NAME_THEM = "Check its address and credentials. If only the types are unknown, name the columns."
 
 
 @dataclass(frozen=True, kw_only=True)

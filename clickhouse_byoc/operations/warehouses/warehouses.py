@@ -64,7 +64,8 @@ class Warehouses:
         if found is not None and not (found.get("data") or {}).get("tde_key_arn"):
             raise OperationError(
                 "The deployment has no KMS key for encrypted warehouses.",
-                "Set `byoc:encryption.tde: true` in the stack file and apply it.",
+                "Set `byoc:encryption.tde: true` in the stack file and apply it. A deployment in an"
+                " existing Kubernetes cluster cannot have one.",
             )
 
     def change(self, name: str, spec: Document) -> WarehouseView:

@@ -119,7 +119,8 @@ def summary(error: str) -> str:
     if OMITTED.search(error):
         return (
             "the header lacks a column. A field may have another name, the file another separator,"
-            " or its first line is not the header. Give a column a DEFAULT if files may lack it"
+            " or its first line is not the header. Correct the file, or map a renamed field in a"
+            " new pipe. If files may lack a column, give it a DEFAULT; a Nullable one gets NULL"
         )
     text = re.split(r",? Stack trace| \(version ", error)[0].rpartition("DB::Exception: ")[2]
     return " ".join(text.split())[:MAX_ERROR_CHARS]

@@ -57,7 +57,11 @@ def test_what_is_left_in_the_account_ends_a_destroy_with_1_and_a_second_one_look
     as_document = byoc("destroy", "--yes", "--json")
     assert as_document.code == 1
     assert json.loads(as_document.out)["orphans"] == LEFT["orphans"]
-    found[0] = (True, {"orphans": [], "unknown": []}, ["test: nothing is left in the account"])
+    found[0] = (
+        True,
+        {"orphans": [], "unknown": []},
+        ["test: nothing is left outside the state"],
+    )
     assert "nothing is left" in byoc("destroy", "--yes").ok().out
 
 

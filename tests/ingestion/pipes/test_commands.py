@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import time
+
 from tests.ingestion.pipes.broker import Broker
 from tests.ingestion.pipes.commands import byoc
 from tests.ingestion.pipes.files import KEYS, Folder
@@ -47,3 +49,16 @@ def test_rejected_messages_are_counted_and_one_cause_is_named(lab: Lab, broker: 
         assert f"Messages loaded: {loaded}. Still rejected: 0.\n" in done.out
     lab.reach("narrow", "Running", bad_records=0)
     assert lab.counts("narrow") == (3, 3)
+
+
+def test_a_new_field_is_named_also_after_a_file_without_it(lab: Lab) -> None:
+    folder = Folder(lab=lab, name="varying")
+    source = folder.source(format="CSVWithNames", continuous=True)
+    folder.put("1.csv", "id,text\n1,a\n")
+    lab.create("varying", source, KEYS, settings=HASTY)
+    lab.reach("varying", "Running", files_loaded=1)
+    for count, text in ((2, "id,text,country\n2,b,IT\n"), (3, "id,text\n3,c\n")):
+        time.sleep(1)  # the store dates files in seconds
+        folder.put(f"{count}.csv", text)
+        lab.reach("varying", "Running", files_loaded=count)
+        assert "country (see docs/pipes.md" in byoc(lab, "pipe", "show", "varying").ok().out
