@@ -92,7 +92,8 @@ class Messages:
     def _unknown(self, path: Path) -> tuple[str, str]:
         """A key that another cloud has is not a spelling mistake."""
         if elsewhere := clouds_with(path):
-            named = " and ".join(cloud.title for cloud in elsewhere)
+            *others, last = (cloud.title for cloud in elsewhere)
+            named = " and ".join(filter(None, (", ".join(others), last)))
             instead = counterpart(path, self.model)
             wrong = f"is set for a key that only {named} {'have' if elsewhere[1:] else 'has'}"
             right = f"Use {instead}" if instead else "Remove it"

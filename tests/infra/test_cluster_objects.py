@@ -7,7 +7,7 @@ from functools import cache
 import pulumi
 import pytest
 
-from clickhouse_byoc.common.clouds import Cloud
+from clickhouse_byoc.common.clouds import PUBLIC_CLOUDS, Cloud
 from clickhouse_byoc.infra.fixed.deletions import WAREHOUSE
 from clickhouse_byoc.infra.fixed.state import DEFINITION, KUBERNETES_PROVIDER
 from clickhouse_byoc.local.instance import STACKS
@@ -76,7 +76,7 @@ def test_a_definition_of_a_later_release_is_not_deleted(cloud):
         run(program, config=stack_file(STACKS[cloud]), state=[later])
 
 
-@pytest.mark.parametrize("cloud", Cloud)
+@pytest.mark.parametrize("cloud", PUBLIC_CLOUDS)
 def test_an_existing_warehouse_cannot_get_its_own_identity(cloud):
     config = stack_file(STACKS[cloud])
     storage = json.loads(config["byoc:storage"])

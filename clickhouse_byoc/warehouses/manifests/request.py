@@ -41,6 +41,7 @@ def request_of(deployment: Deployment, warehouse: Warehouse, service: Service) -
         "volumeGrows": volume.gib_for(memory_gib) > volume.size_gib,
         "throughput": volume.fast_mib_s_for(memory_gib, deployment.fast_storage_classes),
         "serverConfig": service.replica_config.digest,
+        "hosting": deployment.hosting.as_fact() if deployment.hosting else "",
     }
 
 

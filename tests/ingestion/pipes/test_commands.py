@@ -53,7 +53,7 @@ def test_rejected_messages_are_counted_and_one_cause_is_named(lab: Lab, broker: 
 
 def test_a_new_field_is_named_also_after_a_file_without_it(lab: Lab) -> None:
     folder = Folder(lab=lab, name="varying")
-    source = folder.source(format="CSVWithNames", continuous=True)
+    source = folder.source(format="CSVWithNames", isContinuous=True)
     folder.put("1.csv", "id,text\n1,a\n")
     lab.create("varying", source, KEYS, settings=HASTY)
     lab.reach("varying", "Running", files_loaded=1)
