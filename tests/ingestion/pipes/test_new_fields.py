@@ -23,7 +23,8 @@ LISTENERS = (
 
 @pytest.fixture(autouse=True)
 def short_intervals(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(listener, "INTERVAL", timedelta(seconds=1))
+    for interval in ("INTERVAL", "FAILURE_INTERVAL"):
+        monkeypatch.setattr(listener, interval, timedelta(seconds=1))
     monkeypatch.setattr("clickhouse_byoc.controller.pipes.recent.REST_FACTOR", 0)
 
 
