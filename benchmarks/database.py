@@ -22,7 +22,8 @@ from tempfile import TemporaryDirectory
 
 import psutil
 
-from clickhouse_byoc.contract.model import Disk, Warehouse
+from clickhouse_byoc.contract.model import Warehouse
+from clickhouse_byoc.contract.warehouse_spec import Disk
 from clickhouse_byoc.local.clickhouse.engine import Engine
 from clickhouse_byoc.scaling.time_limits import Limits
 from tests.conftest import ClickHouse, provision

@@ -5,8 +5,8 @@ from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 from enum import StrEnum
 
-from clickhouse_byoc.access.policy import AccessPolicy
-from clickhouse_byoc.access.request import (
+from clickhouse_byoc.contract.access_policy import AccessPolicy
+from clickhouse_byoc.contract.access_request import (
     FINAL_PHASES,
     OPEN_PHASES,
     AccessRequest,

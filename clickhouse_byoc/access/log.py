@@ -3,7 +3,7 @@
 from datetime import datetime, timedelta
 
 from clickhouse_byoc.access.decision import CONTROLLER, AccessDecision
-from clickhouse_byoc.access.request import AccessRequest, Event, Phase, State
+from clickhouse_byoc.contract.access_request import AccessRequest, Event, Phase, State
 from clickhouse_byoc.contract.moments import moment_text
 
 TEXT_BY_PHASE = {

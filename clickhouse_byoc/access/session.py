@@ -4,7 +4,7 @@ import base64
 from collections.abc import Mapping
 from typing import Any
 
-from clickhouse_byoc.access.request import AccessRequest
+from clickhouse_byoc.contract.access_request import AccessRequest
 from clickhouse_byoc.contract.access_scopes import RoleName, roles_for
 from clickhouse_byoc.contract.names import (
     ACCESS_NAMESPACE,

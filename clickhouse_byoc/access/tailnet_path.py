@@ -2,8 +2,8 @@
 
 from dataclasses import dataclass
 
-from clickhouse_byoc.access.request import AccessRequest
 from clickhouse_byoc.access.session import Manifest, document
+from clickhouse_byoc.contract.access_request import AccessRequest
 from clickhouse_byoc.contract.access_scopes import RoleName, Scope
 from clickhouse_byoc.contract.names import (
     APP_LABEL,

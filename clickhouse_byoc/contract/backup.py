@@ -1,17 +1,25 @@
-"""Backup plans, locations and recorded backups."""
+"""The custom resource Backup."""
 
-import hashlib
 from collections.abc import Iterable
 from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 from enum import StrEnum
-from typing import Any
+from typing import Annotated, Any
 
-from clickhouse_byoc.contract.limits import DEFAULT_PERIOD_HOURS, DEFAULT_RETENTION_HOURS
+from clickhouse_byoc.contract.backup_plan import Place
+from clickhouse_byoc.contract.metadata import Metadata
+from clickhouse_byoc.contract.schemas.fields import HOURS, Field, stored
+from clickhouse_byoc.contract.schemas.parts import (
+    OBJECT_PATTERN,
+    immutable_rule,
+    integer,
+    rule,
+    text,
+)
 
-DAY = timedelta(hours=24)
-TWO_DAYS = timedelta(hours=48)
 MAX_MISSING_ENTRIES = 100
+MAX_TABLES = 1000
+DATABASE, DETAILS = "Database name.", "Name and details."
 
 
 class BackupPhase(StrEnum):
@@ -65,134 +73,155 @@ class BackupReason(StrEnum):
     FOUND = "FoundInBucket"
 
 
-@dataclass(frozen=True, kw_only=True)
-class Place:
-    """A folder in a bucket, and the credentials for it. Secrets are referenced by name."""
-
-    bucket: str
-    prefix: str
-    region: str = ""
-    role_arn: str = ""
-    role_session_name: str = ""
-    secret: str = ""
-
-    @property
-    def disk(self) -> str:
-        """An incremental backup refers to its base by disk and path, so a place has the same disk
-        name in every warehouse that reads it."""
-        digest = hashlib.sha256(f"{self.bucket}/{self.prefix}".encode()).hexdigest()
-        return f"backups_{digest[:8]}"
-
-    @property
-    def warehouse_folder(self) -> str:
-        """Identifies the warehouse that backs up to this place, also among namesakes."""
-        return self.prefix.removesuffix("/backups/").rpartition("/")[2]
-
-
-@dataclass(frozen=True, kw_only=True)
-class OwnBucket:
-    """A bucket that belongs to the customer, not to the deployment."""
-
-    bucket: str
-    path: str = ""
-    region: str = ""
-    role_arn: str = ""
-    role_session_name: str = ""
-    secret: str = ""
-
-
-@dataclass(frozen=True, kw_only=True)
-class BackupPlan:
-    enabled: bool = True
-    period_hours: int = DEFAULT_PERIOD_HOURS
-    retention_hours: int = DEFAULT_RETENTION_HOURS
-    start_hour: int | None = None
-    own_bucket: OwnBucket | None = None
-
-    @property
-    def period(self) -> timedelta:
-        """A start time takes precedence over the frequency, and means every day or every other
-        day."""
-        asked = timedelta(hours=self.period_hours)
-        if self.start_hour is None:
-            return asked
-        return TWO_DAYS if asked == TWO_DAYS else DAY
-
-    @property
-    def retention(self) -> timedelta:
-        return timedelta(hours=self.retention_hours)
-
-
+@stored(required=())
 @dataclass(frozen=True, kw_only=True)
 class TableFigures:
     """Statistics of a table at the time of the backup, used to verify a restore."""
 
-    database: str
-    table: str
-    parts: int
-    rows: int
-    bytes: int
-    checksum: str
+    database: Annotated[str, Field("Database name.")]
+    table: Annotated[str, Field("Table name.")]
+    parts: Annotated[int, Field("Number of data parts.")]
+    rows: Annotated[int, Field("Number of rows.", format="int64")]
+    bytes: Annotated[int, Field("Compressed size in bytes.", format="int64")]
+    checksum: Annotated[str, Field("Combined hash of the parts; equal if the data is equal.")]
+
+
+@stored(
+    rules=[
+        rule(
+            "self.trigger != 'schedule' || has(self.scheduledFor)",
+            "a scheduled backup requires scheduledFor",
+        ),
+        immutable_rule("spec"),
+    ]
+)
+@dataclass(frozen=True, kw_only=True)
+class BackupSpec:
+    warehouse: Annotated[
+        str,
+        Field(
+            "Warehouse to back up; its primary writes the backup.",
+            pattern=OBJECT_PATTERN,
+            maxLength=63,
+        ),
+    ]
+    requested_type: Annotated[
+        RequestedType, Field("Full, or incremental where possible.", key="type", defaulted=True)
+    ] = RequestedType.AUTO
+    retention: Annotated[
+        timedelta | None,
+        Field(
+            "Hours to keep this backup; defaults to the retention of the warehouse.",
+            key="retentionHours",
+            convert=HOURS,
+            minimum=1,
+            maximum=87600,
+        ),
+    ] = None
+    trigger: Annotated[Trigger, Field("What requested the backup.", defaulted=True)] = (
+        Trigger.ON_DEMAND
+    )
+    scheduled_for: Annotated[datetime | None, Field("Scheduled time of the backup.")] = None
+
+
+@stored(
+    # `backup_status` computes these for people and other programs.
+    extra={
+        "observedGeneration": integer(
+            "Generation of the spec that this status describes.", minimum=0
+        ),
+        "location": text("Human-readable location."),
+        "durationSeconds": integer("Duration in seconds."),
+        "rows": integer("Total rows of the tables listed in tables.", format="int64"),
+    }
+)
+@dataclass(frozen=True, kw_only=True)
+class BackupStatus:
+    phase: Annotated[BackupPhase, Field("Current phase.")] = BackupPhase.PENDING
+    reason: Annotated[BackupReason, Field("Reason for the phase.", enum=None, maxLength=128)] = (
+        BackupReason.CREATED
+    )
+    message: Annotated[str, Field("Human-readable details.", cut=1000, maxLength=2048)] = ""
+    attempt: Annotated[int, Field("Number of attempts so far.")] = 0
+    id: Annotated[
+        str, Field("ID of the operation in system.backups on the replica.", omit_default=True)
+    ] = ""
+    rid: Annotated[
+        str, Field("Replica that writes the backup.", key="replica", omit_default=True)
+    ] = ""
+    sent: Annotated[bool, Field("Whether the BACKUP statement has been sent.")] = False
+    place: Annotated[Place | None, Field("Where the backups are stored.")] = None
+    path: Annotated[
+        str, Field("Path of the backup in the folder given by place.prefix.", omit_default=True)
+    ] = ""
+    type: Annotated[BackupType | None, Field("Whether the backup is full or incremental.")] = None
+    base: Annotated[
+        str, Field("Name of the Backup that this one builds on.", omit_default=True)
+    ] = ""
+    chain: Annotated[int, Field("Number of backups that a restore reads.")] = 1
+    started_at: Annotated[datetime | None, Field("Start time of the last attempt.")] = None
+    seen_at: Annotated[
+        datetime | None, Field("Time since which the replica has not responded.", key="silentSince")
+    ] = None
+    finished_at: Annotated[datetime | None, Field("End time.")] = None
+    retry_at: Annotated[datetime | None, Field("Time of the next attempt.")] = None
+    expires_at: Annotated[datetime | None, Field("Time after which the backup may be deleted.")] = (
+        None
+    )
+    databases: Annotated[tuple[str, ...], Field("Databases in the backup.", items=DATABASE)] = ()
+    local_databases: Annotated[
+        tuple[str, ...],
+        Field("Databases in the backup that existed only on its replica.", items=DATABASE),
+    ] = ()
+    missing_databases: Annotated[
+        tuple[str, ...],
+        Field(
+            "Databases, rows and changes that queries saw, but that are not in the backup.",
+            items=DATABASE,
+        ),
+    ] = ()
+    not_included: Annotated[
+        tuple[str, ...], Field("What no backup contains, such as detached parts.", items=DETAILS)
+    ] = ()
+    files_written: Annotated[
+        int, Field("Number of files written to the bucket so far.", format="int64")
+    ] = 0
+    files: Annotated[
+        int,
+        Field(
+            "Number of files in the backup, including those of its base backups.", format="int64"
+        ),
+    ] = 0
+    size_bytes: Annotated[
+        int, Field("Bytes that the backup added to the bucket.", format="int64")
+    ] = 0
+    total_bytes: Annotated[
+        int,
+        Field("Bytes that a restore reads, including those of its base backups.", format="int64"),
+    ] = 0
+    tables: Annotated[
+        tuple[TableFigures, ...],
+        Field(
+            "Statistics of the tables, used to verify a restore.",
+            items="Contents of one table.",
+            maxItems=MAX_TABLES,
+        ),
+    ] = ()
+    tables_omitted: Annotated[int, Field("Number of tables without statistics.")] = 0
+    counted: Annotated[
+        bool, Field("Whether rows were counted, so that a restore can be compared.")
+    ] = False
 
 
 @dataclass(frozen=True, kw_only=True)
-class Backup:
-    name: str
-    namespace: str
-    uid: str
-    warehouse: str
+class Backup(BackupStatus, BackupSpec, Metadata):
     created_at: datetime
-    generation: int = 1
-    requested_type: RequestedType = RequestedType.AUTO
-    trigger: Trigger = Trigger.ON_DEMAND
-    scheduled_for: datetime | None = None
-    retention: timedelta | None = None
-    deleting: bool = False
-    finalizing: bool = False
     deleted_at: datetime | None = None
     keep_files: bool = False
     erase_files: bool = False
     found_in: str = ""
-    # Recorded by the controller
-    phase: BackupPhase = BackupPhase.PENDING
-    reason: BackupReason = BackupReason.CREATED
-    message: str = ""
-    attempt: int = 0
-    id: str = ""
-    rid: str = ""
-    sent: bool = False
-    place: Place | None = None
-    path: str = ""
-    type: BackupType | None = None
-    base: str = ""
-    chain: int = 1
-    started_at: datetime | None = None
-    seen_at: datetime | None = None
-    """When the replica last reported progress; only updated while it is unresponsive for long."""
-    finished_at: datetime | None = None
-    retry_at: datetime | None = None
-    expires_at: datetime | None = None
-    databases: tuple[str, ...] = ()
-    """Databases that exist on all replicas."""
-    local_databases: tuple[str, ...] = ()
-    """Databases that exist only on this replica, because they were created without ENGINE =
-    Replicated."""
-    missing_databases: tuple[str, ...] = ()
-    """Databases, rows and changes that queries saw, but that are not in this backup."""
-    not_included: tuple[str, ...] = ()
-    """Data that no backup contains, such as detached parts and named collections."""
-    files_written: int = 0
-    size_bytes: int = 0
-    """Bytes that this backup added to the bucket."""
-    total_bytes: int = 0
-    """Bytes that a restore reads, including the base backups."""
-    files: int = 0
-    tables: tuple[TableFigures, ...] = ()
-    tables_omitted: int = 0
-    counted: bool = False
-    """Whether there are table statistics. Tables without rows have none."""
     status: dict[str, Any] = field(default_factory=dict, compare=False, repr=False)
-    """The status document from which all of this was read."""
+    """The status as it was read."""
 
     @property
     def done(self) -> bool:

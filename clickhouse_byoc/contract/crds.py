@@ -2,12 +2,18 @@
 
 from copy import deepcopy
 
-from clickhouse_byoc.contract.pipes import schema as pipe_schema
-from clickhouse_byoc.contract.schemas import access as access_schema
-from clickhouse_byoc.contract.schemas import backup as backup_schema
-from clickhouse_byoc.contract.schemas import service as service_schema
-from clickhouse_byoc.contract.schemas import warehouse as warehouse_schema
-from clickhouse_byoc.contract.schemas.parts import Schema, column, crd
+from clickhouse_byoc.contract import service_spec, warehouse_spec
+from clickhouse_byoc.contract.access_policy import POLICY_NAME, AccessPolicy
+from clickhouse_byoc.contract.access_request import NAME_RULE, RequestSpec, RequestStatus
+from clickhouse_byoc.contract.backup import BackupSpec, BackupStatus
+from clickhouse_byoc.contract.names import MAX_SERVICE_NAME_LENGTH, MAX_WAREHOUSE_NAME_LENGTH
+from clickhouse_byoc.contract.pipes import model as pipe
+from clickhouse_byoc.contract.pipes.status import PipeStatus
+from clickhouse_byoc.contract.schemas.parts import Schema, column, crd, rule, short_name_rule
+from clickhouse_byoc.contract.schemas.records import schema_of
+from clickhouse_byoc.contract.service_status import ServiceStatus
+from clickhouse_byoc.contract.warehouse_rules import NO_DOWNGRADE
+from clickhouse_byoc.contract.warehouse_status import WarehouseStatus
 
 
 def crd_documents() -> list[Schema]:
@@ -19,7 +25,10 @@ WAREHOUSE = crd(
     kind="Warehouse",
     plural="warehouses",
     short_name="wh",
-    root=warehouse_schema.ROOT,
+    description="Data and users shared by up to five services.",
+    spec=warehouse_spec.SPEC,
+    status=schema_of(WarehouseStatus, description="Observed state of the warehouse."),
+    rules=[short_name_rule("warehouse", MAX_WAREHOUSE_NAME_LENGTH), NO_DOWNGRADE],
     columns=[
         column("Phase", ".status.phase"),
         column("Version", ".status.version"),
@@ -37,7 +46,10 @@ SERVICE = crd(
     kind="Service",
     plural="services",
     short_name="chsvc",
-    root=service_schema.ROOT,
+    description="Replicas and an endpoint that serve the data of a warehouse.",
+    spec=service_spec.SPEC,
+    status=schema_of(ServiceStatus, description="Observed state of the service."),
+    rules=[short_name_rule("service", MAX_SERVICE_NAME_LENGTH)],
     columns=[
         column("Warehouse", ".spec.warehouse"),
         column("Role", ".spec.role"),
@@ -58,7 +70,10 @@ BACKUP = crd(
     kind="Backup",
     plural="backups",
     short_name="chbak",
-    root=backup_schema.ROOT,
+    description="One backup of a warehouse. Its files go when it expires, or with"
+    " `byoc backup delete`.",
+    spec=schema_of(BackupSpec, description="What to back up."),
+    status=schema_of(BackupStatus, description="Observed state of this backup."),
     columns=[
         column("Warehouse", ".spec.warehouse"),
         column("Phase", ".status.phase"),
@@ -79,7 +94,10 @@ PIPE = crd(
     kind="Pipe",
     plural="pipes",
     short_name="chpipe",
-    root=pipe_schema.ROOT,
+    description="Loads rows from a bucket, Kafka or PostgreSQL. Deleting it keeps the tables.",
+    spec=pipe.SPEC,
+    status=schema_of(PipeStatus, description="Written by the controller."),
+    rules=[short_name_rule("pipe", pipe.MAX_PIPE_NAME_LENGTH)],
     columns=[
         column("Service", ".spec.service"),
         column("Table", ".spec.destination.table"),
@@ -95,7 +113,10 @@ ACCESS_REQUEST = crd(
     kind="AccessRequest",
     plural="accessrequests",
     short_name="chreq",
-    root=access_schema.REQUEST,
+    description="A request for time-limited access to a service or to the infrastructure.",
+    spec=schema_of(RequestSpec, description="Who asks for which access."),
+    status=schema_of(RequestStatus, description="Observed state of the access."),
+    rules=[NAME_RULE],
     columns=[
         column("Requester", ".spec.requester"),
         column("Service", ".spec.service"),
@@ -112,7 +133,13 @@ ACCESS_POLICY = crd(
     kind="AccessPolicy",
     plural="accesspolicies",
     short_name="chpol",
-    root=access_schema.POLICY,
+    description="Access that is approved in advance. Only the object with the name deployment"
+    " counts; without it, every request needs a decision.",
+    spec=schema_of(
+        AccessPolicy, description="When requests are approved without a person's decision."
+    ),
+    status=None,
+    rules=[rule(f"self.metadata.name == '{POLICY_NAME}'", f"the name must be {POLICY_NAME}")],
     columns=[
         column("Mode", ".spec.mode"),
         column("Start", ".spec.start"),

@@ -1,12 +1,14 @@
 """Recorded members of a warehouse's Keeper ensemble, including those being added or removed."""
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime
 from enum import StrEnum
-from typing import Any
+from typing import Annotated
 
-from clickhouse_byoc.contract.moments import moment_from, moment_text
+from clickhouse_byoc.contract.limits import KEEPER_MEMBERS
+from clickhouse_byoc.contract.schemas.fields import Field
+from clickhouse_byoc.contract.schemas.parts import values_of
 
 FIRST_MEMBER = 1
 
@@ -102,29 +104,49 @@ def first_members(count: int, standing: Standing = Standing.FOUNDING) -> Ensembl
     return Ensemble(members=tuple(Member(number=n, standing=standing) for n in numbers))
 
 
-def ensemble_from(rows: Sequence[Mapping[str, Any]]) -> Ensemble:
-    return Ensemble(
-        members=tuple(
-            Member(
-                number=row["member"],
-                standing=Standing(row["state"]),
-                since=moment_from(row["since"]) if row.get("since") else None,
-                tellings=row.get("tellings", 0),
-            )
-            for row in rows
-        )
-    )
+@dataclass(frozen=True, kw_only=True)
+class MemberStatus:
+    """A member as the status shows it. Its state may be one of a newer release."""
 
-
-def ensemble_rows(ensemble: Ensemble, ready: Iterable[int]) -> list[dict[str, Any]]:
-    able = frozenset(ready)
-    return [
-        {
-            "member": member.number,
-            "state": member.standing.value,
-            "ready": member.number in able,
-        }
-        | ({"since": moment_text(member.since)} if member.since else {})
-        | ({"tellings": member.tellings} if member.tellings else {})
-        for member in ensemble.members
+    member: Annotated[
+        int, Field("Number of the member and its pod.", minimum=1, maximum=max(KEEPER_MEMBERS))
     ]
+    state: Annotated[
+        str, Field("Stage of adding or removing the member.", enum=values_of(Standing))
+    ]
+    ready: Annotated[bool, Field("Whether the pod is ready, which means that it has a leader.")] = (
+        False
+    )
+    since: Annotated[datetime | None, Field("Time at which the state was last set.")] = None
+    tellings: Annotated[
+        int,
+        Field(
+            "How often the configuration was sent to the other members again.",
+            minimum=0,
+            omit_default=True,
+        ),
+    ] = 0
+
+
+def ensemble_from(rows: Sequence[MemberStatus]) -> Ensemble:
+    members = (
+        Member(
+            number=row.member, standing=Standing(row.state), since=row.since, tellings=row.tellings
+        )
+        for row in rows
+    )
+    return Ensemble(members=tuple(members))
+
+
+def ensemble_rows(ensemble: Ensemble, ready: Iterable[int]) -> tuple[MemberStatus, ...]:
+    able = frozenset(ready)
+    return tuple(
+        MemberStatus(
+            member=each.number,
+            state=each.standing,
+            ready=each.number in able,
+            since=each.since,
+            tellings=each.tellings,
+        )
+        for each in ensemble.members
+    )

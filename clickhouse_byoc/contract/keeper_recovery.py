@@ -1,17 +1,12 @@
 """The record of a recovery from a Keeper that lost its data."""
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from enum import StrEnum
-from typing import Any
+from typing import Annotated
 
-from clickhouse_byoc.contract.moments import (
-    moment_from,
-    moment_text,
-    optional_moment,
-    optional_text,
-)
+from clickhouse_byoc.contract.schemas.fields import Field
 
 MAX_NOTES, MAX_NOTE_LENGTH = 200, 1000
 
@@ -27,14 +22,17 @@ class RecoveryPhase(StrEnum):
 
 @dataclass(frozen=True, kw_only=True)
 class Recovery:
-    request: str
-    phase: RecoveryPhase
-    started_at: datetime
-    message: str = ""
-    notes: tuple[str, ...] = ()
-    """What is lost, or left for the user to do."""
-    renumbered_at: datetime | None = None
-    """When the last finished recovery started to give parts new block numbers."""
+    request: Annotated[str, Field("Value of the annotation that requested it.")]
+    phase: Annotated[RecoveryPhase, Field("Current phase.")]
+    started_at: Annotated[datetime, Field("Start time.")]
+    message: Annotated[
+        str, Field("What it waits for, or why it was refused.", cut=MAX_NOTE_LENGTH)
+    ] = ""
+    notes: Annotated[tuple[str, ...], Field("What is lost, or left for you to do.")] = ()
+    renumbered_at: Annotated[
+        datetime | None, Field("Start time of the last recovery that registered the tables.")
+    ] = None
+    """From then on, parts have new block numbers."""
 
     @property
     def active(self) -> bool:
@@ -59,29 +57,3 @@ def limit_notes(notes: Sequence[str]) -> tuple[str, ...]:
     if len(unique) > MAX_NOTES:
         unique[MAX_NOTES:] = [f"{len(unique) - MAX_NOTES} more are in the log of the controller"]
     return tuple(unique)
-
-
-def recovery_from(status: Mapping[str, Any] | None) -> Recovery | None:
-    if not status:
-        return None
-    return Recovery(
-        request=status["request"],
-        phase=RecoveryPhase(status["phase"]),
-        started_at=moment_from(status["startedAt"]),
-        message=status.get("message", ""),
-        notes=tuple(status.get("notes", ())),
-        renumbered_at=optional_moment(status.get("renumberedAt")),
-    )
-
-
-def recovery_status(recovery: Recovery | None) -> dict[str, Any] | None:
-    if recovery is None:
-        return None
-    return {
-        "request": recovery.request,
-        "phase": recovery.phase.value,
-        "startedAt": moment_text(recovery.started_at),
-        "message": recovery.message[:MAX_NOTE_LENGTH],
-        "notes": list(recovery.notes),
-        "renumberedAt": optional_text(recovery.renumbered_at),
-    }

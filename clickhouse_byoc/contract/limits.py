@@ -1,7 +1,7 @@
 """Defaults and limits of services, warehouses and backups.
 
 The schemas, the stack file, the CLI, the API and the console all take them from here. Defaults that
-are one of a set of words are defined with their field in `model.py`.
+are one of a set of words are defined with their field.
 """
 
 UNIT_GIB = 4
@@ -31,8 +31,6 @@ DEFAULT_KEEPER_MEMORY_GIB = 2
 DEFAULT_KEEPER_VOLUME_GIB = 10
 DEFAULT_VOLUME_GIB = 100
 
-DEFAULT_SYSTEM_TABLES = "everyone"
-"""Applies to objects that earlier releases stored without the field. A change replaces replicas."""
 NEW_SYSTEM_TABLES = "granted"
 """The stack file, the CLI and the API write this value into a new warehouse."""
 

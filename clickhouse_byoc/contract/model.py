@@ -1,50 +1,24 @@
-"""Desired state of warehouses, services and the deployment."""
+"""Warehouses and services with their metadata and recorded state, and the deployment."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
-from datetime import datetime, timedelta
+from datetime import datetime
 from enum import StrEnum
 
-from clickhouse_byoc.contract.backup import BackupPlan
 from clickhouse_byoc.contract.destinations import Destination
 from clickhouse_byoc.contract.hosting import Hosting
 from clickhouse_byoc.contract.image_names import image_of
 from clickhouse_byoc.contract.keeper_ensemble import Ensemble, first_members
 from clickhouse_byoc.contract.keeper_recovery import Recovery, trouble_message
-from clickhouse_byoc.contract.limits import (
-    DEFAULT_IDLE_MINUTES,
-    DEFAULT_IDLING,
-    DEFAULT_KEEPER_MEMBERS,
-    DEFAULT_KEEPER_MEMORY_GIB,
-    DEFAULT_KEEPER_VOLUME_GIB,
-    UNIT_GIB,
-)
 from clickhouse_byoc.contract.loss import Loss
-from clickhouse_byoc.contract.releases import Channel, Images, Release, Window
-from clickhouse_byoc.contract.restore import Restore, RestoreFrom
-from clickhouse_byoc.contract.scaling import Autoscaling, ScheduleRule
+from clickhouse_byoc.contract.metadata import Metadata
+from clickhouse_byoc.contract.releases import Images, Release
+from clickhouse_byoc.contract.restore import Restore
 from clickhouse_byoc.contract.separation import account_prefix
 from clickhouse_byoc.contract.server_cloud import ServerCloud
-from clickhouse_byoc.contract.server_config import ReplicaConfig, ServerConfig
-from clickhouse_byoc.contract.storage import Garbage
-from clickhouse_byoc.contract.volume import Volume
-
-GIB = 1024**3
-
-
-class Role(StrEnum):
-    PRIMARY = "primary"
-    SECONDARY = "secondary"
-
-
-class Access(StrEnum):
-    READ_WRITE = "readWrite"
-    READ_ONLY = "readOnly"
-
-
-class Desired(StrEnum):
-    RUNNING = "Running"
-    STOPPED = "Stopped"
+from clickhouse_byoc.contract.server_config import ReplicaConfig
+from clickhouse_byoc.contract.service_spec import Access, Desired, Role, ServiceSpec, Size
+from clickhouse_byoc.contract.warehouse_spec import WarehouseSpec
 
 
 class Front(StrEnum):
@@ -54,56 +28,6 @@ class Front(StrEnum):
     ACTIVATOR = "activator"
 
 
-class Retention(StrEnum):
-    RETAIN = "retain"
-    DELETE = "delete"
-
-
-class Disk(StrEnum):
-    OBJECT_STORAGE = "objectStorage"
-    VOLUME = "volume"
-
-
-@dataclass(frozen=True, kw_only=True)
-class Size:
-    """Replica size in units of 1 CPU and 4 GiB."""
-
-    units: int
-
-    @property
-    def cpus(self) -> int:
-        return self.units
-
-    @property
-    def memory_gib(self) -> int:
-        return self.units * UNIT_GIB
-
-    @property
-    def memory_bytes(self) -> int:
-        return self.memory_gib * GIB
-
-    @property
-    def label(self) -> str:
-        return f"{self.units}u"
-
-    def __str__(self) -> str:
-        return f"{self.cpus} CPU, {self.memory_gib} GiB"
-
-
-@dataclass(frozen=True, kw_only=True)
-class KeeperSize:
-    replicas: int = DEFAULT_KEEPER_MEMBERS
-    memory_gib: int = DEFAULT_KEEPER_MEMORY_GIB
-    volume_gib: int = DEFAULT_KEEPER_VOLUME_GIB
-    image: str = ""
-
-
-@dataclass(frozen=True, kw_only=True)
-class Idle:
-    enabled: bool = DEFAULT_IDLING
-    after: timedelta = timedelta(minutes=DEFAULT_IDLE_MINUTES)
-
-
 @dataclass(frozen=True, kw_only=True)
 class Requests:
     """Values of the annotations with which a user or the activator makes a request."""
@@ -111,32 +35,6 @@ class Requests:
     wake: str = ""
     sleep: str = ""
     discard: str = ""
-
-
-@dataclass(frozen=True, kw_only=True)
-class Tls:
-    """The replicas terminate TLS with the certificate in this Secret."""
-
-    secret: str
-    hosts: tuple[str, ...] = ()
-    """Host names that clients use, besides those inside the cluster."""
-
-
-@dataclass(frozen=True, kw_only=True)
-class AllowedNetwork:
-    cidr: str
-    address: str = ""
-    """What the user wrote, if that was not `cidr`."""
-    description: str = ""
-
-
-@dataclass(frozen=True, kw_only=True)
-class Encryption:
-    """Data keys of the warehouse; the newest encrypts new files."""
-
-    wanted: int = 1
-    made: int = 0
-    """Number of keys known to exist. Replicas are created with this many."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -179,28 +77,9 @@ class Deployment:
 
 
 @dataclass(frozen=True, kw_only=True)
-class Warehouse:
-    name: str
-    namespace: str
-    uid: str
-    generation: int = 1
-    version: str = ""
-    image: str = ""
-    channel: Channel = Channel.DEFAULT
-    window: Window | None = None
-    urgent_version: str = ""
-    """Installed outside the maintenance window."""
+class Warehouse(WarehouseSpec, Metadata):
     images: Images = field(default_factory=Images)
     """Recorded images. Services follow these, not the wanted ones."""
-    profile: str = "replicated"
-    accept_experimental: bool = False
-    disk: Disk = Disk.OBJECT_STORAGE
-    data_bucket: str = ""
-    """An empty name selects the deployment's bucket."""
-    service_account: str = ""
-    """The servers' service account; empty for the deployment's."""
-    credentials_secret: str = ""
-    keeper: KeeperSize = field(default_factory=KeeperSize)
     recorded: Ensemble = field(default_factory=Ensemble)
     """Recorded Keeper members; empty before the first record."""
     keeper_data_lost: bool = False
@@ -209,30 +88,16 @@ class Warehouse:
     loss: Loss = field(default_factory=Loss)
     loss_acknowledgement: str = ""
     parts_request: str = ""
-    volume: Volume = field(default_factory=Volume)
-    retention: Retention = Retention.RETAIN
-    garbage: Garbage = Garbage.REPORT
     erase_refused_at: datetime | None = None
-    encryption: Encryption | None = None
-    backup: BackupPlan = field(default_factory=BackupPlan)
-    restore_from: RestoreFrom | None = None
     restore: Restore | None = None
     """Recorded state of the restore. Servers are created once the location of the backup is
     known."""
     activation_request: str = ""
     created_at: datetime | None = None
-    carry_logs: bool = True
-    seeding: bool = False
-    packed_parts: bool = False
     writes_packed_parts: bool = False
     """This is set for good once packed parts are wanted and every replica can read them."""
-    system_tables_granted: bool = False
-    """Only users with a grant can read the system tables."""
-    server_config: ServerConfig = field(default_factory=ServerConfig)
     scratch: bool = False
     """Created by `byoc verify`."""
-    deleting: bool = False
-    finalizing: bool = False  # our finalizer is set
 
     @property
     def secret_name(self) -> str:
@@ -279,43 +144,16 @@ class Warehouse:
 
 
 @dataclass(frozen=True, kw_only=True)
-class Service:
-    name: str
-    namespace: str
-    uid: str
-    warehouse: str
-    role: Role
-    replicas: int
-    size: Size
-    smallest: Size
-    largest: Size
+class Service(ServiceSpec, Metadata):
     created_at: datetime
-    asked_size: Size | None = None
-    """The size as last requested. `size` is this size within the bounds, or else the smallest."""
-    display_name: str = ""
-    tags: tuple[tuple[str, str], ...] = ()
-    generation: int = 1
-    access: Access = Access.READ_WRITE
-    desired: Desired = Desired.RUNNING
-    image: str = ""
-    restart_token: str = ""
-    autoscaling: Autoscaling = field(default_factory=Autoscaling)
-    schedule: tuple[ScheduleRule, ...] = ()
+    size: Size
+    """This is `asked_size` within the bounds, or else the smallest size."""
     schedule_id: str = ""
     """Changes whenever the schedule does. The status records it, so releases must agree on it."""
-    allowlist: tuple[AllowedNetwork, ...] = ()
-    private_endpoint_ids: tuple[str, ...] = ()
     admits_all_pods: bool = False
     """The allow-list includes all pods, and network policies need a selector to match them."""
-    settings: tuple[tuple[str, str | int], ...] = ()
-    """ClickHouse settings for queries of users."""
-    server_config: ServerConfig = field(default_factory=ServerConfig)
     replica_config: ReplicaConfig = field(default_factory=ReplicaConfig)
     """The combined service and warehouse configuration for new replicas. The controller adds it."""
-    tls: Tls | None = None
-    mysql: bool = False
-    zone_safe_inserts: bool = False
-    idle: Idle = field(default_factory=Idle)
     requests: Requests = field(default_factory=Requests)
     activator_port: int | None = None
     front: Front = Front.REPLICAS
@@ -323,8 +161,6 @@ class Service:
     """The service's host name outside the cluster, if it has one."""
     has_mysql_port: bool = False
     """The load balancers have the MySQL port."""
-    deleting: bool = False
-    finalizing: bool = False
 
     @property
     def is_primary(self) -> bool:

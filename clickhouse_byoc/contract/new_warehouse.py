@@ -5,9 +5,10 @@ It differs from the defaults of the schema, which also apply to warehouses of ea
 
 from clickhouse_byoc.contract.documents import Document, ReadOnlyDocument
 from clickhouse_byoc.contract.limits import NEW_SYSTEM_TABLES
-from clickhouse_byoc.contract.model import Disk, Warehouse
+from clickhouse_byoc.contract.model import Warehouse
 from clickhouse_byoc.contract.packed_parts import version_reads_packed_parts
 from clickhouse_byoc.contract.volume import Throughput
+from clickhouse_byoc.contract.warehouse_spec import Disk
 
 
 def new_warehouse_spec(asked: ReadOnlyDocument) -> Document:

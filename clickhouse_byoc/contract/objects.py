@@ -3,56 +3,51 @@
 import hashlib
 import json
 from collections.abc import Mapping, Sequence
-from datetime import UTC, datetime, timedelta
+from dataclasses import replace
+from datetime import UTC, datetime
 
-from clickhouse_byoc.contract.backup_record import plan_from
 from clickhouse_byoc.contract.destinations import destinations_from
-from clickhouse_byoc.contract.documents import DRAFT, ReadOnlyDocument
+from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.contract.hosting import hosting_from
 from clickhouse_byoc.contract.keeper_ensemble import ensemble_from
-from clickhouse_byoc.contract.keeper_recovery import recovery_from
-from clickhouse_byoc.contract.limits import UNIT_GIB
-from clickhouse_byoc.contract.loss import ACKNOWLEDGE_LOSS, RESTORE_PARTS, loss_from
-from clickhouse_byoc.contract.model import (
-    Access,
-    AllowedNetwork,
-    Deployment,
-    Desired,
-    Disk,
-    Encryption,
-    Idle,
-    KeeperSize,
-    Requests,
-    Retention,
-    Role,
-    Service,
-    Size,
-    Tls,
-    Warehouse,
-)
-from clickhouse_byoc.contract.moments import moment_from, optional_moment
+from clickhouse_byoc.contract.loss import ACKNOWLEDGE_LOSS, RESTORE_PARTS
+from clickhouse_byoc.contract.metadata import metadata_fields
+from clickhouse_byoc.contract.model import Deployment, Requests, Service, Warehouse
 from clickhouse_byoc.contract.mysql import MYSQL_FACT
-from clickhouse_byoc.contract.names import ACTIVATE, DISCARD, FINALIZER, RECOVER_KEEPER, SLEEP, WAKE
-from clickhouse_byoc.contract.outline import tags_from
-from clickhouse_byoc.contract.releases import Channel, Images, Release, Window
-from clickhouse_byoc.contract.restore import recorded_restore, restore_from_section
+from clickhouse_byoc.contract.names import ACTIVATE, DISCARD, RECOVER_KEEPER, SLEEP, WAKE
+from clickhouse_byoc.contract.releases import Images, Release
+from clickhouse_byoc.contract.restore import recorded_restore
 from clickhouse_byoc.contract.scaling import (
-    WEEKDAYS,
-    Autoscaling,
-    Horizontal,
     Mode,
     Policy,
-    ScheduleRule,
 )
-from clickhouse_byoc.contract.schemas import service as service_schema
-from clickhouse_byoc.contract.schemas import warehouse as warehouse_schema
-from clickhouse_byoc.contract.schemas.defaults import with_defaults
+from clickhouse_byoc.contract.schemas.records import read, read_fields
 from clickhouse_byoc.contract.server_cloud import ServerCloud
-from clickhouse_byoc.contract.server_config import server_config_from
-from clickhouse_byoc.contract.storage import Garbage
+from clickhouse_byoc.contract.service_spec import (
+    AllowedNetwork,
+    ServiceSpec,
+    Size,
+)
+from clickhouse_byoc.contract.stored_spec import stored_fields
 from clickhouse_byoc.contract.unreadable import parser
 from clickhouse_byoc.contract.verification import run_of
-from clickhouse_byoc.contract.volume import CLASSES_FACT, Throughput, Volume
+from clickhouse_byoc.contract.volume import CLASSES_FACT
+from clickhouse_byoc.contract.warehouse_spec import (
+    Encryption,
+    WarehouseSpec,
+)
+from clickhouse_byoc.contract.warehouse_status import WarehouseStatus
+
+RECORDED_FIELDS = (
+    "image",
+    "keeper",
+    "encryption",
+    "packedParts",
+    "recovery",
+    "loss",
+    "eraseRefusedAt",
+)
+"""The fields of a warehouse's status from which `Warehouse` has attributes."""
 
 
 def requested_warehouse(document: ReadOnlyDocument) -> Warehouse:
@@ -62,85 +57,30 @@ def requested_warehouse(document: ReadOnlyDocument) -> Warehouse:
 
 @parser
 def warehouse_from(document: ReadOnlyDocument) -> Warehouse:
-    meta = DRAFT | document.get("metadata", {})
-    spec = with_defaults(warehouse_schema.SPEC, document.get("spec") or {})
-    status: ReadOnlyDocument = document.get("status") or {}
-    keeper, volume = spec["keeper"], spec["replicaVolume"]
+    meta, spec = document.get("metadata", {}), document.get("spec") or {}
+    notes, status = meta.get("annotations") or {}, document.get("status") or {}
+    recorded = read(WarehouseStatus, stored_fields(status, RECORDED_FIELDS))
+    wanted = read_fields(WarehouseSpec, spec)
+    if spec.get("encryption") is not None:  # an empty section turns it on too
+        made = recorded.encryption.data_keys if recorded.encryption else 0
+        wanted["encryption"] = replace(wanted.get("encryption", Encryption()), made=made)
     return Warehouse(
-        name=meta["name"],
-        namespace=meta["namespace"],
-        uid=meta["uid"],
-        generation=meta.get("generation", 1),
-        version=spec.get("version", ""),
-        image=spec.get("image", ""),
-        channel=Channel(spec["channel"]),
-        window=window_from(spec.get("maintenanceWindow")),
-        urgent_version=spec.get("urgentVersion", ""),
-        images=images_from(status),
-        profile=spec["storageProfile"],
-        accept_experimental=spec["acceptExperimental"],
-        disk=Disk(spec["disk"]),
-        data_bucket=spec.get("dataBucket", ""),
-        service_account=spec.get("serviceAccount", ""),
-        credentials_secret=spec.get("credentialsSecret", ""),
-        keeper=KeeperSize(
-            replicas=keeper["replicas"],
-            memory_gib=keeper["memoryGib"],
-            volume_gib=keeper["volumeGib"],
-            image=keeper.get("image", ""),
-        ),
-        recorded=ensemble_from(((status.get("keeper") or {}).get("ensemble")) or ()),
-        keeper_data_lost=(status.get("keeper") or {}).get("dataLost", False),
-        recovery_request=(meta.get("annotations") or {}).get(RECOVER_KEEPER, ""),
-        loss=loss_from(status),
-        loss_acknowledgement=(meta.get("annotations") or {}).get(ACKNOWLEDGE_LOSS, ""),
-        parts_request=(meta.get("annotations") or {}).get(RESTORE_PARTS, ""),
-        recovery=recovery_from(status.get("recovery")),
-        volume=Volume(
-            size_gib=volume["sizeGib"],
-            storage_class=volume["storageClass"],
-            grows=volume["grows"],
-            throughput=Throughput(volume["throughput"]),
-        ),
-        retention=Retention(spec["dataRetention"]),
-        garbage=Garbage(spec["garbage"]),
-        erase_refused_at=optional_moment(status.get("eraseRefusedAt")),
-        encryption=encryption_from(spec.get("encryption"), document.get("status") or {}),
-        backup=plan_from(spec["backup"]),
-        restore_from=restore_from_section(spec.get("restoreFrom")),
+        **metadata_fields(document),
+        **wanted,
+        images=Images(server=recorded.image, keeper=recorded.keeper.image),
+        recorded=ensemble_from(recorded.keeper.ensemble),
+        keeper_data_lost=recorded.keeper.data_lost,
+        recovery=recorded.recovery,
+        loss=recorded.loss,
+        erase_refused_at=recorded.erase_refused_at,
         restore=recorded_restore(status.get("restore")),
-        activation_request=(meta.get("annotations") or {}).get(ACTIVATE, ""),
-        created_at=moment_from(meta["creationTimestamp"]),
-        seeding=spec["seeding"],
-        packed_parts=spec["packedParts"],
-        writes_packed_parts=status.get("packedParts", False),
-        carry_logs=spec["carrySystemLogs"],
-        server_config=server_config_from(spec.get("serverConfig")),
+        writes_packed_parts=recorded.packed_parts,
+        recovery_request=notes.get(RECOVER_KEEPER, ""),
+        loss_acknowledgement=notes.get(ACKNOWLEDGE_LOSS, ""),
+        parts_request=notes.get(RESTORE_PARTS, ""),
+        activation_request=notes.get(ACTIVATE, ""),
         scratch=bool(run_of(meta)),
-        system_tables_granted=spec["systemTables"] == "granted",
-        deleting="deletionTimestamp" in meta,
-        finalizing=FINALIZER in meta.get("finalizers", ()),
     )
-
-
-def encryption_from(
-    section: ReadOnlyDocument | None, status: ReadOnlyDocument
-) -> Encryption | None:
-    if section is None:
-        return None
-    made = (status.get("encryption") or {}).get("dataKeys", 0)
-    return Encryption(wanted=section["dataKeys"], made=made)
-
-
-def window_from(window: ReadOnlyDocument | None) -> Window | None:
-    if window is None:
-        return None
-    return Window(weekday=WEEKDAYS[window["weekday"]], start_hour=window["startHourUtc"])
-
-
-def images_from(status: ReadOnlyDocument) -> Images:
-    keeper = status.get("keeper") or {}
-    return Images(server=status.get("image", ""), keeper=keeper.get("image", ""))
 
 
 def draft_service(spec: ReadOnlyDocument) -> Service:
@@ -150,75 +90,24 @@ def draft_service(spec: ReadOnlyDocument) -> Service:
 
 @parser
 def service_from(document: ReadOnlyDocument) -> Service:
-    meta = DRAFT | document.get("metadata", {})
-    spec = with_defaults(service_schema.SPEC, document["spec"])
-    memory = spec["memory"]
+    spec = document["spec"]
+    wanted = read_fields(ServiceSpec, {**spec, "scaling": known_scaling(spec.get("scaling") or {})})
+    low, high = wanted["smallest"], wanted["largest"]
     return Service(
-        name=meta["name"],
-        namespace=meta["namespace"],
-        uid=meta["uid"],
-        generation=meta.get("generation", 1),
-        created_at=moment_from(meta["creationTimestamp"]),
-        warehouse=spec["warehouse"],
-        role=Role(spec["role"]),
-        access=Access(spec["access"]),
-        desired=Desired(spec["desired"]),
-        replicas=spec["replicas"],
-        size=Size(units=bounded_memory_gib(memory) // UNIT_GIB),
-        smallest=Size(units=memory["minGib"] // UNIT_GIB),
-        largest=Size(units=memory["maxGib"] // UNIT_GIB),
-        asked_size=Size(units=memory["gib"] // UNIT_GIB) if "gib" in memory else None,
-        display_name=spec.get("displayName", ""),
-        tags=tags_from(spec),
-        image=spec.get("image", ""),
-        restart_token=spec.get("restartToken", ""),
-        autoscaling=autoscaling_from(spec["scaling"]),
-        schedule=tuple(map(rule_from, spec.get("schedule", ()))),
-        schedule_id=schedule_id(spec.get("schedule", ())),
-        allowlist=allowlist_from(spec.get("allowlist", ())),
-        private_endpoint_ids=tuple(each["id"] for each in spec.get("privateEndpoints", ())),
-        settings=tuple(sorted((spec.get("settings") or {}).items())),
-        server_config=server_config_from(spec.get("serverConfig")),
-        tls=tls_from(spec.get("tls")),
-        mysql=spec.get("mysql", False),
-        zone_safe_inserts=spec.get("zoneSafeInserts", False),
-        idle=idle_from(spec["idle"]),
-        requests=requests_from(meta.get("annotations") or {}),
+        **metadata_fields(document),
+        **wanted,
+        # Bounds apply at once, no matter who chose the size.
+        size=Size(units=min(max(wanted.get("asked_size", low).units, low.units), high.units)),
+        schedule_id=schedule_id(spec.get("schedule") or ()),
+        requests=requests_from(document.get("metadata", {}).get("annotations") or {}),
         activator_port=((document.get("status") or {}).get("idle") or {}).get("port"),
-        deleting="deletionTimestamp" in meta,
-        finalizing=FINALIZER in meta.get("finalizers", ()),
     )
 
 
-def bounded_memory_gib(memory: ReadOnlyDocument) -> int:
-    """Bounds apply at once, no matter who chose the size."""
-    wanted: int = memory.get("gib", memory["minGib"])
-    return int(min(max(wanted, memory["minGib"]), memory["maxGib"]))
-
-
-def autoscaling_from(scaling: ReadOnlyDocument) -> Autoscaling:
+def known_scaling(scaling: ReadOnlyDocument) -> ReadOnlyDocument:
     """With an unknown mode or policy, autoscaling is off and the service keeps running."""
-    band = scaling.get("horizontal")
-    known = scaling["mode"] in tuple(Mode) and scaling["policy"] in tuple(Policy)
-    return Autoscaling(
-        mode=Mode(scaling["mode"]) if known else Mode.OFF,
-        policy=Policy(scaling["policy"]) if known else Autoscaling.policy,
-        horizontal=Horizontal(min_replicas=band["minReplicas"], max_replicas=band["maxReplicas"])
-        if band
-        else None,
-    )
-
-
-def rule_from(rule: ReadOnlyDocument) -> ScheduleRule:
-    return ScheduleRule(
-        name=rule["name"],
-        at=rule["at"],
-        until=rule.get("until") or "",
-        zone=rule.get("timeZone", ScheduleRule.zone),
-        days=tuple(rule.get("days") or ScheduleRule.days),
-        replicas=rule.get("replicas"),
-        memory_gib=rule.get("memoryGib"),
-    )
+    known = scaling.get("mode") in (None, *Mode) and scaling.get("policy") in (None, *Policy)
+    return scaling if known else stored_fields(scaling, ["horizontal"])
 
 
 def schedule_id(rules: Sequence[ReadOnlyDocument]) -> str:
@@ -228,25 +117,7 @@ def schedule_id(rules: Sequence[ReadOnlyDocument]) -> str:
 
 
 def allowlist_from(entries: Sequence[ReadOnlyDocument]) -> tuple[AllowedNetwork, ...]:
-    return tuple(
-        AllowedNetwork(
-            cidr=each["cidr"],
-            address=each.get("address", ""),
-            description=each.get("description", ""),
-        )
-        for each in entries
-    )
-
-
-def idle_from(idle: ReadOnlyDocument) -> Idle:
-    return Idle(
-        enabled=idle["enabled"],
-        after=timedelta(minutes=idle["timeoutMinutes"]),
-    )
-
-
-def tls_from(tls: ReadOnlyDocument | None) -> Tls | None:
-    return Tls(secret=tls["secret"], hosts=tuple(tls.get("hosts") or ())) if tls else None
+    return tuple(read(AllowedNetwork, each) for each in entries)
 
 
 def requests_from(annotations: Mapping[str, str]) -> Requests:

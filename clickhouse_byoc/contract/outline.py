@@ -6,7 +6,7 @@ Names, routing and metering use these, so that they work even where `service_fro
 from dataclasses import dataclass
 
 from clickhouse_byoc.contract.documents import ReadOnlyDocument
-from clickhouse_byoc.contract.model import Access, Role
+from clickhouse_byoc.contract.service_spec import Access, Role
 from clickhouse_byoc.contract.unreadable import parser
 
 ROUTING_FIELDS = ("warehouse", "access", "allowlist", "mysql")

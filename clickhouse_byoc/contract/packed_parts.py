@@ -1,17 +1,11 @@
 """Packed parts: ClickHouse stores a small part as one object, instead of one for each file."""
 
 from clickhouse_byoc.contract.image_names import release_of
-from clickhouse_byoc.contract.model import Disk, Warehouse
 
 FIRST_RELEASE = (26, 8)
 FIRST_VERSION = ".".join(map(str, FIRST_RELEASE))
 MAX_PACKED_BYTES = 128 * 1024**2
 """A mutation rewrites a packed part as a whole. Decision 0135 compares that with the requests."""
-
-
-def can_pack_parts(warehouse: Warehouse) -> bool:
-    """Packed parts save nothing on a volume, and are not tested with shared objects."""
-    return warehouse.disk is Disk.OBJECT_STORAGE and warehouse.profile == Warehouse.profile
 
 
 def reads_packed_parts(image: str) -> bool:

@@ -2,8 +2,8 @@
 
 from dataclasses import dataclass
 
-from clickhouse_byoc.contract.documents import ReadOnlyDocument
-from clickhouse_byoc.contract.restore import RestorePhase
+from clickhouse_byoc.contract.service_status import ServiceStatus
+from clickhouse_byoc.contract.warehouse_status import WarehouseStatus
 
 INFORMATIONAL = frozenset(
     {
@@ -33,22 +33,21 @@ class Problem:
     """The object is not ready yet, and the message says what it waits for."""
 
 
-def problems_in(status: ReadOnlyDocument) -> tuple[Problem, ...]:
+def problems_in(status: ServiceStatus | WarehouseStatus) -> tuple[Problem, ...]:
     """Conditions with the same message count once."""
-    phase, expected = status.get("phase"), set(INFORMATIONAL)
-    if phase in RESTING_PHASES:
+    expected = set(INFORMATIONAL)
+    if status.phase in RESTING_PHASES:
         expected |= READINESS
-    if (status.get("restore") or {}).get("phase") not in (RestorePhase.DONE, RestorePhase.FAILED):
+    if not (isinstance(status, WarehouseStatus) and status.restore and status.restore.ended):
         expected.add("Restored")
     found: dict[str, Problem] = {}
-    for each in status.get("conditions") or ():
-        if each["status"] == "False" and each["type"] not in expected:
-            reason = each.get("reason", "")
+    for each in status.conditions:
+        if each.status == "False" and each.type not in expected:
             problem = Problem(
-                condition=each["type"],
-                reason=reason,
-                message=each.get("message") or reason,
-                starting=phase in STARTING_PHASES and each["type"] in READINESS,
+                condition=each.type,
+                reason=each.reason,
+                message=each.message or each.reason,
+                starting=status.phase in STARTING_PHASES and each.type in READINESS,
             )
             found.setdefault(problem.message, problem)
     return tuple(found.values())

@@ -97,7 +97,7 @@ QUERY_SETTINGS: Sequence[QuerySetting] = (
 
 BY_NAME = {each.name: each for each in QUERY_SETTINGS}
 
-SETTINGS = record(
+QUERY_SCHEMA = record(
     "ClickHouse settings for queries of users. Changes apply to new queries without a restart.",
     {each.name: each.schema for each in QUERY_SETTINGS},
 )

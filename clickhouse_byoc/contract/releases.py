@@ -3,12 +3,15 @@
 from dataclasses import dataclass
 from datetime import UTC, datetime, time, timedelta
 from enum import StrEnum
+from typing import Annotated
 
-from clickhouse_byoc.contract.scaling import Weekday
+from clickhouse_byoc.contract.scaling import DAYS, WEEKDAYS, Weekday
+from clickhouse_byoc.contract.schemas.fields import Conversion, Field
 
 WINDOW_LENGTH = timedelta(hours=6)
 WINDOW_HOURS = (0, 6, 12, 18)
 WEEK = timedelta(weeks=1)
+DAY_NAME = Conversion(str, WEEKDAYS.__getitem__, keywords={"enum": list(DAYS)})
 
 
 class Channel(StrEnum):
@@ -27,8 +30,13 @@ class Release:
 class Window:
     """Weekly six-hour window, in UTC, in which an upgrade may start."""
 
-    weekday: Weekday
-    start_hour: int
+    weekday: Annotated[Weekday, Field("Day on which the window opens, in UTC.", convert=DAY_NAME)]
+    start_hour: Annotated[
+        int,
+        Field(
+            "Hour at which the window opens, in UTC.", key="startHourUtc", enum=list(WINDOW_HOURS)
+        ),
+    ]
 
     def is_open(self, now: datetime) -> bool:
         return now - self.last_opening(now) < WINDOW_LENGTH

@@ -1,14 +1,16 @@
-"""The request for a restore and its recorded state, and their Kubernetes documents."""
+"""The request for a restore and its recorded state."""
 
 from dataclasses import dataclass, replace
 from datetime import datetime
 from enum import StrEnum
-from typing import Any
+from typing import Annotated
 
-from clickhouse_byoc.contract.backup import MAX_MISSING_ENTRIES, Place
-from clickhouse_byoc.contract.backup_record import moment_in, place_from, place_status
-from clickhouse_byoc.contract.documents import ReadOnlyDocument
-from clickhouse_byoc.contract.moments import optional_text
+from clickhouse_byoc.contract.backup import DATABASE, DETAILS, MAX_MISSING_ENTRIES
+from clickhouse_byoc.contract.backup_plan import BackupLocation, Place
+from clickhouse_byoc.contract.documents import Document, ReadOnlyDocument
+from clickhouse_byoc.contract.schemas.fields import Field, stored
+from clickhouse_byoc.contract.schemas.parts import OBJECT_PATTERN, immutable_rule, rule
+from clickhouse_byoc.contract.schemas.records import read, write
 
 MAX_LISTED_NAMES = 20
 
@@ -50,17 +52,41 @@ class RestoreReason(StrEnum):
     NOT_COMPARED = "NoFigures"
 
 
+@stored(
+    rules=[
+        rule(
+            "[has(self.backup), has(self.warehouse), has(self.location)].filter(x, x).size() == 1",
+            "set exactly one of restoreFrom.backup, restoreFrom.warehouse and restoreFrom.location",
+        ),
+        rule(
+            "!has(self.at) || has(self.warehouse)", "restoreFrom.at requires restoreFrom.warehouse"
+        ),
+        immutable_rule("restoreFrom"),
+    ]
+)
 @dataclass(frozen=True, kw_only=True)
 class RestoreFrom:
-    """Exactly one of backup, warehouse and location is set."""
-
-    backup: str = ""
-    warehouse: str = ""
-    at: datetime | None = None
-    location: Place | None = None
-    path: str = ""
-    drill: bool = False
-    """The restored objects are never activated."""
+    backup: Annotated[str, Field("Name of a Backup.", pattern=OBJECT_PATTERN, maxLength=253)] = ""
+    warehouse: Annotated[
+        str,
+        Field(
+            "Warehouse whose newest good backup is restored.", pattern=OBJECT_PATTERN, maxLength=63
+        ),
+    ] = ""
+    at: Annotated[
+        datetime | None,
+        Field(
+            "Only with warehouse: restore the newest good backup that started at or before this"
+            " time."
+        ),
+    ] = None
+    drill: Annotated[
+        bool, Field("Only tests the backup: the restored objects cannot be activated.")
+    ] = False
+    location: Annotated[
+        BackupLocation | None,
+        Field("A backup from another cluster, which has no Backup object here."),
+    ] = None
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -68,36 +94,74 @@ class Restore:
     """Recorded state of a restore. `place` is kept, because the server configuration depends on
     it."""
 
-    phase: RestorePhase = RestorePhase.PENDING
-    reason: RestoreReason = RestoreReason.NO_BACKUP
-    message: str = ""
-    backup: str = ""
-    place: Place | None = None
-    path: str = ""
-    databases: tuple[str, ...] = ()
-    local_databases: tuple[str, ...] = ()
-    stage: RestoreStage = RestoreStage.STRUCTURE
-    id: str = ""
-    attempt: int = 0
-    """Attempt at the statement of this stage; the operation ID ends with it."""
-    retry_at: datetime | None = None
-    first_error: str = ""
-    """First error of this stage. Later attempts may only report that tables are not empty."""
-    sent: bool = False
-    rid: str = ""
-    started_at: datetime | None = None
-    finished_at: datetime | None = None
-    tables: int = 0
-    differing: tuple[str, ...] = ()
-    not_restored: tuple[str, ...] = ()
-    """What the original had and the new warehouse lacks."""
-    rewritten: int = 0
-    inactive: tuple[str, ...] = ()
-    """The first few of the `inactive_count` objects that wait for the activation."""
-    inactive_count: int = 0
-    activation_seen: str = ""
-    """The last request for activation that was answered."""
-    activation_error: str = ""
+    phase: Annotated[RestorePhase, Field("Current phase.")] = RestorePhase.PENDING
+    reason: Annotated[RestoreReason, Field("Reason for the phase.", enum=None)] = (
+        RestoreReason.NO_BACKUP
+    )
+    message: Annotated[str, Field("Human-readable details.", cut=1000)] = ""
+    backup: Annotated[str, Field("Name of the Backup being restored.", omit_default=True)] = ""
+    place: Annotated[Place | None, Field("Where the backups are stored.")] = None
+    path: Annotated[
+        str, Field("Path of the backup in the folder given by place.prefix.", omit_default=True)
+    ] = ""
+    databases: Annotated[tuple[str, ...], Field("Databases to restore.", items=DATABASE)] = ()
+    local_databases: Annotated[
+        tuple[str, ...],
+        Field("Databases that exist only on the restoring replica.", items=DATABASE),
+    ] = ()
+    id: Annotated[str, Field("ID of the operation on the replica.", omit_default=True)] = ""
+    stage: Annotated[RestoreStage, Field("Current step.", key="step", enum=None)] = (
+        RestoreStage.STRUCTURE
+    )
+    attempt: Annotated[int, Field("Number of attempts at the current step.")] = 0
+    retry_at: Annotated[datetime | None, Field("Time of the next attempt.")] = None
+    first_error: Annotated[
+        str, Field("First error of the current step.", cut=1000, omit_default=True)
+    ] = ""
+    """Later attempts may only report that tables are not empty."""
+    sent: Annotated[bool, Field("Whether the statement of the current step has been sent.")] = False
+    rid: Annotated[
+        str,
+        Field(
+            "Replica that runs the restore; the others fetch the data from it.",
+            key="replica",
+            omit_default=True,
+        ),
+    ] = ""
+    started_at: Annotated[datetime | None, Field("Start time.")] = None
+    finished_at: Annotated[datetime | None, Field("End time.")] = None
+    tables: Annotated[
+        int, Field("Number of tables compared with the statistics in the backup.")
+    ] = 0
+    differing: Annotated[
+        tuple[str, ...],
+        Field(
+            "Tables that differ from the statistics in the backup.",
+            items="Database and table, with both sets of figures.",
+            cut=MAX_LISTED_NAMES,
+        ),
+    ] = ()
+    not_restored: Annotated[
+        tuple[str, ...], Field("What the original had and the new warehouse lacks.", items=DETAILS)
+    ] = ()
+    rewritten: Annotated[
+        int, Field("Number of objects created with another definition than in the backup.")
+    ] = 0
+    inactive: Annotated[
+        tuple[str, ...],
+        Field(
+            "The first 100 objects that wait for `byoc backup activate`.",
+            items=DETAILS,
+            cut=MAX_MISSING_ENTRIES,
+        ),
+    ] = ()
+    inactive_count: Annotated[int, Field("Number of objects that wait for it.")] = 0
+    activation_seen: Annotated[
+        str, Field("The last request for activation that was answered.", omit_default=True)
+    ] = ""
+    activation_error: Annotated[
+        str, Field("Why that request failed.", cut=1000, omit_default=True)
+    ] = ""
 
     @property
     def ended(self) -> bool:
@@ -107,80 +171,11 @@ class Restore:
         return replace(self, reason=reason, message=message)
 
 
-def restore_from_section(section: ReadOnlyDocument | None) -> RestoreFrom | None:
-    """`spec.restoreFrom` of a warehouse."""
-    if not section:
-        return None
-    location = section.get("location")
-    return RestoreFrom(
-        backup=section.get("backup", ""),
-        warehouse=section.get("warehouse", ""),
-        at=moment_in(section, "at"),
-        location=place_from(location) if location else None,
-        path=location["path"] if location else "",
-        drill=section.get("drill", False),
-    )
+def recorded_restore(section: ReadOnlyDocument | None) -> Restore | None:
+    """Parses `status.restore` of a warehouse. Earlier releases did not count the attempts."""
+    return read(Restore, {"attempt": int("id" in section), **section}) if section else None
 
 
-def recorded_restore(status: ReadOnlyDocument | None) -> Restore | None:
-    """`status.restore` of a warehouse."""
-    if not status:
-        return None
-    place = status.get("place")
-    return Restore(
-        phase=RestorePhase(status["phase"]),
-        reason=RestoreReason(status["reason"]),
-        message=status.get("message", ""),
-        backup=status.get("backup", ""),
-        place=place_from(place) if place else None,
-        path=status.get("path", ""),
-        databases=tuple(status.get("databases") or ()),
-        local_databases=tuple(status.get("localDatabases") or ()),
-        stage=RestoreStage(status.get("step") or RestoreStage.STRUCTURE),
-        id=status.get("id", ""),
-        attempt=status.get("attempt", 1 if status.get("id") else 0),
-        retry_at=moment_in(status, "retryAt"),
-        first_error=status.get("firstError", ""),
-        sent=status.get("sent", False),
-        rid=status.get("replica", ""),
-        started_at=moment_in(status, "startedAt"),
-        finished_at=moment_in(status, "finishedAt"),
-        tables=status.get("tables", 0),
-        differing=tuple(status.get("differing") or ()),
-        not_restored=tuple(status.get("notRestored") or ()),
-        rewritten=status.get("rewritten", 0),
-        inactive=tuple(status.get("inactive") or ()),
-        inactive_count=status.get("inactiveCount", 0),
-        activation_seen=status.get("activationSeen", ""),
-        activation_error=status.get("activationError", ""),
-    )
-
-
-def restore_status(restore: Restore) -> dict[str, Any]:
-    return {
-        "phase": restore.phase.value,
-        "reason": restore.reason.value,
-        "message": restore.message[:1000],
-        "backup": restore.backup or None,
-        "place": place_status(restore.place) if restore.place else None,
-        "path": restore.path or None,
-        "databases": list(restore.databases),
-        "localDatabases": list(restore.local_databases),
-        "step": restore.stage.value if restore.id else None,
-        "id": restore.id or None,
-        "attempt": restore.attempt,
-        "retryAt": optional_text(restore.retry_at),
-        "firstError": restore.first_error[:1000] or None,
-        "sent": restore.sent,
-        "replica": restore.rid or None,
-        "startedAt": optional_text(restore.started_at),
-        "finishedAt": optional_text(restore.finished_at),
-        "tables": restore.tables,
-        "differing": list(restore.differing[:MAX_LISTED_NAMES]),
-        "notRestored": list(restore.not_restored),
-        "rewritten": restore.rewritten,
-        "inactive": list(restore.inactive[:MAX_MISSING_ENTRIES]),
-        "inactiveCount": restore.inactive_count,
-        "activationSeen": restore.activation_seen or None,
-        "activationError": restore.activation_error[:1000] or None,
-    }
+def restore_status(restore: Restore) -> Document:
+    """There is no step before the first statement."""
+    return write(restore) | ({} if restore.id else {"step": None})

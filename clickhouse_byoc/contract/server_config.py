@@ -8,6 +8,8 @@ from enum import StrEnum
 from xml.etree import ElementTree
 
 from clickhouse_byoc.contract.documents import ReadOnlyDocument
+from clickhouse_byoc.contract.schemas.fields import Conversion, Field
+from clickhouse_byoc.contract.schemas.parts import OBJECT_PATTERN, Schema, record, text
 
 FILES_FOLDER = "/etc/clickhouse-files"
 """Where servers find the files of the Secret."""
@@ -97,3 +99,39 @@ def server_config_id(warehouse: ServerConfig, service: ServerConfig) -> str:
     if not any(sections):
         return ""
     return hashlib.sha256(json.dumps(sections, sort_keys=True).encode()).hexdigest()[:16]
+
+
+DESCRIPTIONS = {
+    Group.SETTINGS: "Server settings by their path in config.xml, such as kafka.security_protocol.",
+    Group.SECRET_SETTINGS: "Server settings whose values are in filesSecret, each with its key"
+    " there.",
+    Group.MERGE_TREE: "Defaults for the settings of MergeTree tables.",
+    Group.MACROS: "Macros for table definitions.",
+}
+FILES_SECRET = f"Secret in the same namespace whose keys become files in {FILES_FOLDER}."
+
+
+def mapping(description: str) -> Schema:
+    return {
+        "type": "object",
+        "description": description,
+        "maxProperties": MAX_ENTRIES,
+        "additionalProperties": {"x-kubernetes-int-or-string": True},
+    }
+
+
+SCHEMA = record(
+    "Your own server configuration. That of a service is added to that of its warehouse. After a"
+    " change, new replicas replace the existing ones.",
+    {
+        **{group.value: mapping(description) for group, description in DESCRIPTIONS.items()},
+        "filesSecret": text(FILES_SECRET, minLength=1, maxLength=253, pattern=OBJECT_PATTERN),
+        "revision": text(
+            "Any new value makes the controller read the Secret at once, instead of within two"
+            " minutes.",
+            maxLength=64,
+        ),
+    },
+)
+SERVER_CONFIG = Field(**SCHEMA, convert=Conversion(dict, server_config_from))
+"""Warehouse and Service both have this field."""

@@ -1,22 +1,10 @@
-"""What a client needs to know to reach a Service.
-
-This avoids the typed model, whose import would add a third to the time of `byoc sql`.
-"""
+"""What a client needs to know to reach a Service, even one whose spec this release cannot read."""
 
 from dataclasses import dataclass
 
 from clickhouse_byoc.contract.documents import UNKNOWN, ReadOnlyDocument
+from clickhouse_byoc.contract.service_status import EndpointStatus, service_status_of
 from clickhouse_byoc.contract.unreadable import parser
-
-
-@dataclass(frozen=True, kw_only=True)
-class EndpointView:
-    name: str
-    host: str
-    port: int
-
-    def __str__(self) -> str:
-        return f"{self.name} {self.host}:{self.port}"
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -27,21 +15,18 @@ class ServingState:
     desired: str
     phase: str
     ready_replicas: int | None
-    endpoints: tuple[EndpointView, ...]
+    endpoints: tuple[EndpointStatus, ...]
 
 
 @parser
 def serving_state(document: ReadOnlyDocument) -> ServingState:
-    meta, spec, status = document["metadata"], document["spec"], document.get("status") or {}
+    meta, spec, status = document["metadata"], document["spec"], service_status_of(document)
     return ServingState(
         name=meta["name"],
         namespace=meta["namespace"],
         warehouse=spec["warehouse"],
         desired=spec.get("desired", UNKNOWN),
-        phase="Deleting" if "deletionTimestamp" in meta else status.get("phase", UNKNOWN),
-        ready_replicas=status.get("readyReplicas"),
-        endpoints=tuple(
-            EndpointView(name=each["name"], host=each["host"], port=each["port"])
-            for each in status.get("endpoints") or ()
-        ),
+        phase="Deleting" if "deletionTimestamp" in meta else status.phase or UNKNOWN,
+        ready_replicas=status.ready_replicas,
+        endpoints=status.endpoints,
     )

@@ -4,27 +4,13 @@ from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from datetime import datetime
 from enum import StrEnum
-from typing import Any
+from typing import Annotated, Any
 
-from clickhouse_byoc.contract.moments import (
-    moment_from,
-    moment_text,
-    optional_moment,
-    optional_text,
-)
+from clickhouse_byoc.contract.documents import Document, ReadOnlyDocument
+from clickhouse_byoc.contract.schemas.fields import Field
+from clickhouse_byoc.contract.schemas.records import read, read_fields, write
 
 MAX_PROBLEM_LENGTH = 1000
-FIGURES = {
-    "dataBytes": "data_bytes",
-    "storedBytes": "stored_bytes",
-    "storedObjects": "stored_objects",
-    "sharedBytes": "shared_bytes",
-    "restingBytes": "resting_bytes",
-    "garbageBytes": "garbage_bytes",
-    "garbageObjects": "garbage_objects",
-    "missingObjects": "missing_objects",
-    "unconfirmedObjects": "unconfirmed_objects",
-}
 
 
 class Garbage(StrEnum):
@@ -37,32 +23,42 @@ class Garbage(StrEnum):
 
 @dataclass(frozen=True, kw_only=True)
 class Sweep:
-    name: str
-    objects: int
-    size_bytes: int
+    name: Annotated[str, Field("Name of its record, with which it can be undone.")]
+    objects: Annotated[int, Field("Number of deleted objects.")]
+    size_bytes: Annotated[int, Field("Their size.", key="bytes")]
 
 
 @dataclass(frozen=True, kw_only=True)
 class StorageReport:
-    measured_at: datetime
-    data_bytes: int = 0
-    """Size of one copy: the most that a single volume refers to."""
-    stored_bytes: int = 0
-    stored_objects: int = 0
-    shared_bytes: int = 0
-    resting_bytes: int = 0
-    """Only volumes without a running server refer to this data, so erased rows may stay in it."""
-    resting_since: datetime | None = None
-    """When a pass first listed the one of these volumes that has rested longest."""
-    garbage_bytes: int = 0
-    garbage_objects: int = 0
-    missing_objects: int = 0
-    unconfirmed_objects: int = 0
-    """Objects that were absent in this pass only, which is normal when parts are merged."""
-    missing_examples: tuple[str, ...] = ()
-    kept_because: str = ""
-    """Why nothing is deleted, although the owner allows it."""
+    measured_at: Annotated[datetime, Field("Start time of that pass.")]
+    data_bytes: Annotated[
+        int, Field("One copy of the data: the most that a single volume refers to.")
+    ] = 0
+    stored_bytes: Annotated[
+        int, Field("Bytes in the data bucket, without deleted objects that it keeps.")
+    ] = 0
+    stored_objects: Annotated[int, Field("Number of objects in the data bucket.")] = 0
+    shared_bytes: Annotated[int, Field("Bytes that more than one volume refers to.")] = 0
+    resting_bytes: Annotated[
+        int, Field("Bytes that only sleeping, stopped or retained volumes refer to.")
+    ] = 0
+    """Erased rows may stay in this data."""
+    resting_since: Annotated[
+        datetime | None, Field("Time since which one of those volumes has rested, at least.")
+    ] = None
+    garbage_bytes: Annotated[int, Field("Bytes that no volume refers to.")] = 0
+    garbage_objects: Annotated[int, Field("Number of objects that no volume refers to.")] = 0
+    missing_objects: Annotated[
+        int, Field("Number of referenced objects that two passes did not find.")
+    ] = 0
+    unconfirmed_objects: Annotated[
+        int, Field("Number of those that only this pass did not find.")
+    ] = 0
+    """That is normal when parts are merged."""
+    missing_examples: Annotated[tuple[str, ...], Field("Keys of some missing objects.")] = ()
+    kept_because: Annotated[str, Field("Why nothing is deleted, although the spec allows it.")] = ""
     sweep: Sweep | None = None
+    """Only the message of the collector's pod has this. The status has it as `last_sweep`."""
 
     def after(self, sweep: Sweep) -> "StorageReport":
         return replace(
@@ -77,108 +73,44 @@ class StorageReport:
 
 @dataclass(frozen=True, kw_only=True)
 class Pass:
-    started_at: datetime
-    volumes: tuple[str, ...]
-    """The UIDs of all claims when the pass started."""
-    request: str = ""
-    lists: tuple[str, ...] = ()
-    """The lists are empty until every volume has one."""
+    started_at: Annotated[datetime, Field("Start time.")]
+    volumes: Annotated[
+        tuple[str, ...], Field("UIDs of the claims. The pass starts again if they change.")
+    ]
+    request: Annotated[str, Field("Value of the annotation when it started.")] = ""
+    lists: Annotated[
+        tuple[str, ...], Field("The lists to compare, once every volume has one.")
+    ] = ()
 
 
 @dataclass(frozen=True, kw_only=True)
 class StorageStatus:
-    report: StorageReport | None = None
-    last_sweep: Sweep | None = None
-    current: Pass | None = None
-    next_at: datetime | None = None
-    early: bool = False
-    """The next pass comes early: after a failure, or to look again at absent objects."""
-    request: str = ""
-    """The last request that a pass has answered."""
-    problem: str = ""
-    lists: tuple[str, ...] = ()
-    """The newest list of each volume."""
+    report: Annotated[StorageReport | None, Field("Figures of the last complete pass.")] = None
+    last_sweep: Annotated[Sweep | None, Field("The last pass that deleted objects.")] = None
+    current: Annotated[Pass | None, Field("The running pass.", key="pass")] = None
+    next_at: Annotated[datetime | None, Field("Time of the next pass.", key="nextPassAt")] = None
+    early: Annotated[
+        bool, Field("Whether it comes early, after a failure or to confirm missing objects.")
+    ] = False
+    request: Annotated[str, Field("The last value of the annotation that a pass has answered.")] = (
+        ""
+    )
+    problem: Annotated[
+        str,
+        Field("Why the last pass failed, or what the next one waits for.", cut=MAX_PROBLEM_LENGTH),
+    ] = ""
+    lists: Annotated[tuple[str, ...], Field("The newest list of each volume.")] = ()
 
 
 def recorded_storage(warehouse: Mapping[str, Any]) -> StorageStatus:
-    return storage_from((warehouse.get("status") or {}).get("collector"))
+    return read(StorageStatus, (warehouse.get("status") or {}).get("collector"))
 
 
-def storage_from(document: Mapping[str, Any] | None) -> StorageStatus:
-    found = document or {}
-    return StorageStatus(
-        report=report_from(found["report"]) if found.get("report") else None,
-        last_sweep=sweep_from(found.get("lastSweep")),
-        current=pass_from(found["pass"]) if found.get("pass") else None,
-        next_at=optional_moment(found.get("nextPassAt")),
-        early=found.get("early", False),
-        request=found.get("request", ""),
-        problem=found.get("problem", ""),
-        lists=tuple(found.get("lists", ())),
-    )
+def report_document(report: StorageReport) -> Document:
+    """Returns the message with which the collector's pod ends."""
+    return write(report) | ({"sweep": write(report.sweep)} if report.sweep else {})
 
 
-def report_from(found: Mapping[str, Any]) -> StorageReport:
-    return StorageReport(
-        measured_at=moment_from(found["measuredAt"]),
-        resting_since=optional_moment(found.get("restingSince")),
-        missing_examples=tuple(found.get("missingExamples", ())),
-        kept_because=found.get("keptBecause", ""),
-        sweep=sweep_from(found.get("sweep")),
-        **{name: found.get(key, 0) for key, name in FIGURES.items()},
-    )
-
-
-def sweep_from(found: Mapping[str, Any] | None) -> Sweep | None:
-    if not found:
-        return None
-    return Sweep(name=found["name"], objects=found["objects"], size_bytes=found["bytes"])
-
-
-def pass_from(found: Mapping[str, Any]) -> Pass:
-    return Pass(
-        started_at=moment_from(found["startedAt"]),
-        volumes=tuple(found["volumes"]),
-        request=found.get("request", ""),
-        lists=tuple(found.get("lists", ())),
-    )
-
-
-def storage_document(status: StorageStatus) -> dict[str, Any]:
-    """Returns a merge patch, in which None removes a field."""
-    return {
-        "report": report_document(status.report) if status.report else None,
-        "lastSweep": sweep_document(status.last_sweep),
-        "pass": pass_document(status.current) if status.current else None,
-        "nextPassAt": optional_text(status.next_at),
-        "early": status.early,
-        "request": status.request,
-        "problem": status.problem[:MAX_PROBLEM_LENGTH],
-        "lists": list(status.lists),
-    }
-
-
-def report_document(report: StorageReport) -> dict[str, Any]:
-    return {
-        "measuredAt": moment_text(report.measured_at),
-        **{key: getattr(report, name) for key, name in FIGURES.items()},
-        "restingSince": optional_text(report.resting_since),
-        "missingExamples": list(report.missing_examples),
-        "keptBecause": report.kept_because,
-        **({"sweep": sweep_document(report.sweep)} if report.sweep else {}),
-    }
-
-
-def sweep_document(sweep: Sweep | None) -> dict[str, Any] | None:
-    if sweep is None:
-        return None
-    return {"name": sweep.name, "objects": sweep.objects, "bytes": sweep.size_bytes}
-
-
-def pass_document(current: Pass) -> dict[str, Any]:
-    return {
-        "startedAt": moment_text(current.started_at),
-        "volumes": list(current.volumes),
-        "request": current.request,
-        "lists": list(current.lists),
-    }
+def report_from(message: ReadOnlyDocument) -> StorageReport:
+    sweep = read(Sweep, message["sweep"]) if message.get("sweep") else None
+    return StorageReport(**read_fields(StorageReport, message), sweep=sweep)

@@ -4,11 +4,12 @@ import json
 from dataclasses import asdict, dataclass, fields, replace
 from datetime import datetime
 from enum import StrEnum
-from typing import Any
+from typing import Annotated
 
-from clickhouse_byoc.contract.documents import Document, ReadOnlyDocument
-from clickhouse_byoc.contract.moments import optional_moment, optional_text
+from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.contract.names import RESTORE_TABLES
+from clickhouse_byoc.contract.schemas.fields import Conversion, Field, stored
+from clickhouse_byoc.contract.schemas.records import read
 
 STATUS_KEY = "tableRestore"
 MAX_OBJECTS = 2000
@@ -50,37 +51,6 @@ class TableRequest:
         return json.dumps(asdict(self))
 
 
-@dataclass(frozen=True, kw_only=True)
-class TableRestore:
-    request: TableRequest
-    step: Step = Step.PREPARING
-    message: str = ""
-    waiting_for: str = ""
-    """The obstacle to the current step, which is retried until the obstacle is gone."""
-    statement_sent: bool = False
-    """The replica has accepted the RESTORE of this step."""
-    attempt: int = 1
-    replica: str = ""
-    tables: tuple[str, ...] = ()
-    """Tables with rows of their own, by their names in the backup."""
-    views: tuple[str, ...] = ()
-    """Views, dictionaries and other objects that are created after the tables."""
-    skipped: tuple[str, ...] = ()
-    """Objects that are not restored, each with the reason."""
-    read_bytes: int = 0
-    total_bytes: int = 0
-    rows: int = 0
-    started_at: datetime | None = None
-    finished_at: datetime | None = None
-
-    @property
-    def ended(self) -> bool:
-        return self.step in (Step.DONE, Step.FAILED)
-
-    def at(self, step: Step, message: str = "") -> "TableRestore":
-        return replace(self, step=step, message=message, statement_sent=False)
-
-
 def parse_request(text: str) -> TableRequest | None:
     """Returns None for text that is not a request."""
     try:
@@ -92,29 +62,54 @@ def parse_request(text: str) -> TableRequest | None:
     return found if found.id.isalnum() and found.id.isascii() else None
 
 
+REQUEST_TEXT = Conversion(str, parse_request, TableRequest.as_text)
+
+
+@stored(required=())
+@dataclass(frozen=True, kw_only=True)
+class TableRestore:
+    request: Annotated[TableRequest, Field("What was asked for, as JSON.", convert=REQUEST_TEXT)]
+    step: Annotated[Step, Field("Current step.")] = Step.PREPARING
+    message: Annotated[str, Field("Details of the step, or why it has failed.")] = ""
+    waiting_for: Annotated[str, Field("What keeps the step from being taken.")] = ""
+    statement_sent: Annotated[bool, Field("The replica has accepted the RESTORE of this step.")] = (
+        False
+    )
+    attempt: Annotated[int, Field("Number of the attempt to copy the rows.")] = 1
+    replica: Annotated[str, Field("Replica that reads the backup.")] = ""
+    tables: Annotated[
+        tuple[str, ...], Field("Tables with rows, as the backup names them.", maxItems=MAX_OBJECTS)
+    ] = ()
+    views: Annotated[
+        tuple[str, ...], Field("Views, dictionaries and tables without rows.", maxItems=MAX_OBJECTS)
+    ] = ()
+    skipped: Annotated[
+        tuple[str, ...], Field("Objects that are not restored, and why.", maxItems=MAX_OBJECTS)
+    ] = ()
+    read_bytes: Annotated[int, Field("Bytes read so far.", format="int64")] = 0
+    total_bytes: Annotated[
+        int, Field("Size of the tables; 0 if it is not known.", format="int64")
+    ] = 0
+    rows: Annotated[int, Field("Rows restored.", format="int64")] = 0
+    started_at: Annotated[datetime | None, Field("Start time.")] = None
+    finished_at: Annotated[datetime | None, Field("End time.")] = None
+
+    @property
+    def ended(self) -> bool:
+        return self.step in (Step.DONE, Step.FAILED)
+
+    def at(self, step: Step, message: str = "") -> "TableRestore":
+        return replace(self, step=step, message=message, statement_sent=False)
+
+
 def requested_tables(warehouse: ReadOnlyDocument) -> TableRequest | None:
     text = (warehouse["metadata"].get("annotations") or {}).get(RESTORE_TABLES)
     return parse_request(text) if text else None
 
 
 def recorded_tables(warehouse: ReadOnlyDocument) -> TableRestore | None:
-    status: Any = (warehouse.get("status") or {}).get(STATUS_KEY)
-    if not status or (request := parse_request(status["request"])) is None:
-        return None
-    return TableRestore(
-        request=request,
-        step=Step(status["step"]),
-        **{name: status[name] for name in ("message", "attempt", "replica", "rows")},
-        tables=tuple(status["tables"]),
-        views=tuple(status["views"]),
-        skipped=tuple(status["skipped"]),
-        waiting_for=status["waitingFor"],
-        statement_sent=status.get("statementSent", False),
-        read_bytes=status["readBytes"],
-        total_bytes=status["totalBytes"],
-        started_at=optional_moment(status.get("startedAt")),
-        finished_at=optional_moment(status.get("finishedAt")),
-    )
+    status = (warehouse.get("status") or {}).get(STATUS_KEY)
+    return read(TableRestore, status) if status and parse_request(status["request"]) else None
 
 
 def current_table_restore(warehouse: ReadOnlyDocument) -> TableRestore | None:
@@ -131,23 +126,3 @@ def has_open_request(warehouse: ReadOnlyDocument) -> bool:
     status = (warehouse.get("status") or {}).get(STATUS_KEY) or {}
     is_new = request is not None and request != parse_request(status.get("request", ""))
     return is_new or status.get("step", Step.DONE) not in (Step.DONE, Step.FAILED)
-
-
-def table_restore_status(restore: TableRestore) -> Document:
-    return {
-        "request": restore.request.as_text(),
-        "step": restore.step.value,
-        "message": restore.message,
-        "waitingFor": restore.waiting_for,
-        "statementSent": restore.statement_sent,
-        "attempt": restore.attempt,
-        "replica": restore.replica,
-        "tables": list(restore.tables),
-        "views": list(restore.views),
-        "skipped": list(restore.skipped),
-        "readBytes": restore.read_bytes,
-        "totalBytes": restore.total_bytes,
-        "rows": restore.rows,
-        "startedAt": optional_text(restore.started_at),
-        "finishedAt": optional_text(restore.finished_at),
-    }

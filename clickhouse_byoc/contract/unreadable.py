@@ -12,6 +12,8 @@ T = TypeVar("T")
 D = TypeVar("D", bound=ReadOnlyDocument)
 log = logging.getLogger(__name__)
 
+PARSE_ERRORS = (KeyError, ValueError, TypeError, AttributeError)
+
 
 def parser(parse: Callable[[ReadOnlyDocument], T]) -> Callable[[ReadOnlyDocument], T]:
     """Makes `parse` raise UnreadableObjectError, which names the object and the fault."""
@@ -20,7 +22,7 @@ def parser(parse: Callable[[ReadOnlyDocument], T]) -> Callable[[ReadOnlyDocument
     def parse_or_explain(document: ReadOnlyDocument) -> T:
         try:
             return parse(document)
-        except (KeyError, ValueError, TypeError, AttributeError) as error:
+        except PARSE_ERRORS as error:
             name = (document.get("metadata") or {}).get("name", "")
             fault = f"{error} is missing or unknown" if isinstance(error, KeyError) else error
             raise UnreadableObjectError(

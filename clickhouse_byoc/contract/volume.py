@@ -4,8 +4,10 @@ from collections.abc import Collection
 from dataclasses import dataclass
 from enum import StrEnum
 from math import ceil
+from typing import Annotated
 
 from clickhouse_byoc.contract.limits import DEFAULT_VOLUME_GIB, UNIT_GIB
+from clickhouse_byoc.contract.schemas.fields import Field
 
 CACHE_PERCENT = 60
 """The cache's share of the volume. The rest is for pointers, system logs and query spills."""
@@ -33,11 +35,33 @@ class Throughput(StrEnum):
 
 @dataclass(frozen=True, kw_only=True)
 class Volume:
-    size_gib: int = DEFAULT_VOLUME_GIB
-    storage_class: str = ""
-    grows: bool = False
-    """The volume grows with the replica's size, and `size_gib` is the minimum."""
-    throughput: Throughput = Throughput.STANDARD
+    size_gib: Annotated[
+        int,
+        Field(
+            "Size in GiB. A Hyperdisk needs at least 4.", minimum=1, maximum=MAX_GIB, defaulted=True
+        ),
+    ] = DEFAULT_VOLUME_GIB
+    grows: Annotated[
+        bool,
+        Field(
+            "The volume is larger than sizeGib where its cache would otherwise be less than"
+            f" {CACHE_PER_MEMORY} times the memory of the replica.",
+            defaulted=True,
+        ),
+    ] = False
+    throughput: Annotated[
+        Throughput,
+        Field(
+            f"Throughput per second: that of the default storage class, {MIB_S_PER_CPU} MiB for"
+            f" each CPU of the replica, or a fixed one. Ignored with storageClass, below"
+            f" {MIN_FAST_GIB} GiB, and for disk types whose throughput follows their size.",
+            defaulted=True,
+        ),
+    ] = Throughput.STANDARD
+    storage_class: Annotated[
+        str,
+        Field("Storage class; defaults to the cluster's default.", maxLength=253, defaulted=True),
+    ] = ""
 
     def gib_for(self, memory_gib: int) -> int:
         needed = ceil(memory_gib * CACHE_PER_MEMORY * 100 / CACHE_PERCENT)

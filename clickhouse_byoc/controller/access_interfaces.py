@@ -5,8 +5,8 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Protocol
 
-from clickhouse_byoc.access.policy import AccessPolicy
-from clickhouse_byoc.access.request import AccessRequest, Event, State
+from clickhouse_byoc.contract.access_policy import AccessPolicy
+from clickhouse_byoc.contract.access_request import AccessRequest, Event, State
 from clickhouse_byoc.contract.system_tables import SystemTable
 from clickhouse_byoc.controller.cluster import Login, Peer
 

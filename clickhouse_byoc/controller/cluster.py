@@ -11,7 +11,7 @@ from clickhouse_byoc.scaling.replicas import DatabaseChanges, ReplicaSeen
 from clickhouse_byoc.scaling.seeds import SeedRecord
 from clickhouse_byoc.seeding.contract_results import Results
 from clickhouse_byoc.warehouses.keeper.members import MemberSeen
-from clickhouse_byoc.warehouses.lifecycle.status import Reported
+from clickhouse_byoc.warehouses.lifecycle.status import Reported, ReportedWarehouse
 from clickhouse_byoc.warehouses.server.credentials import CredentialsSeen
 from clickhouse_byoc.warehouses.server.data_keys import DataKey
 
@@ -135,7 +135,7 @@ class Cluster(Protocol):
 
     def deployment(self) -> Deployment: ...
 
-    def warehouse(self, key: Key) -> tuple[Warehouse, Reported] | None: ...
+    def warehouse(self, key: Key) -> tuple[Warehouse, ReportedWarehouse] | None: ...
 
     def service(self, key: Key) -> tuple[Service, Reported] | None: ...
 

@@ -5,6 +5,7 @@ from datetime import timedelta
 
 from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.contract.objects import requests_from
+from clickhouse_byoc.contract.service_status import Phase
 from clickhouse_byoc.controller.kubernetes.change_mapper import (
     ALL_ACCESS,
     WorkItem,
@@ -14,7 +15,6 @@ from clickhouse_byoc.controller.kubernetes.change_mapper import (
 from clickhouse_byoc.controller.kubernetes.client import PIPE, SERVICE, WAREHOUSE
 from clickhouse_byoc.controller.work_queue import Lane
 from clickhouse_byoc.object_cache.object_store import Change
-from clickhouse_byoc.warehouses.lifecycle.phases import Phase
 
 MIN_ROUTINE_DELAY = timedelta(seconds=10)
 """A pass that wants to look again sooner is waiting for something."""

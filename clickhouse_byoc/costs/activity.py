@@ -6,8 +6,8 @@ from collections import defaultdict
 from collections.abc import Mapping, Sequence
 
 from clickhouse_byoc.common.prometheus import Prometheus
-from clickhouse_byoc.contract.model import GIB
 from clickhouse_byoc.contract.server_cloud import StorageType
+from clickhouse_byoc.contract.service_spec import GIB
 from clickhouse_byoc.costs.bill import Activity
 
 FETCHED = ("ReadWriteBufferFromHTTPBytes",)

@@ -7,7 +7,8 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from enum import StrEnum
 
-from clickhouse_byoc.contract.model import GIB, Service, Warehouse
+from clickhouse_byoc.contract.model import Service, Warehouse
+from clickhouse_byoc.contract.service_spec import GIB
 from clickhouse_byoc.contract.storage import StorageReport
 from clickhouse_byoc.costs.estimates import PLATFORM_MEMORY_GIB
 from clickhouse_byoc.costs.prices import HOURS_PER_MONTH, CloudRates, Rates

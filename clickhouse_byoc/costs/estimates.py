@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from clickhouse_byoc.contract.model import KeeperSize, Service, Warehouse
+from clickhouse_byoc.contract.model import Service, Warehouse
 from clickhouse_byoc.contract.volume import Throughput, Volume
+from clickhouse_byoc.contract.warehouse_spec import KeeperSize
 from clickhouse_byoc.costs.prices import HOURS_PER_MONTH, CloudRates, Rates
 
 PLATFORM_MEMORY_GIB = 32

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 
-from clickhouse_byoc.contract.model import GIB
-from clickhouse_byoc.contract.packed_parts import can_pack_parts
+from clickhouse_byoc.contract.service_spec import GIB
 from clickhouse_byoc.contract.storage import Garbage
+from clickhouse_byoc.contract.warehouse_spec import can_pack_parts
 from clickhouse_byoc.costs.bill import Item, Line, ServiceUse, WarehouseUse
 from clickhouse_byoc.costs.prices import CloudRates
 

@@ -11,7 +11,6 @@ from clickhouse_byoc.common.prometheus import MetricsError
 from clickhouse_byoc.common.quantity import quantity
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.limits import UNIT_GIB
-from clickhouse_byoc.contract.model import GIB
 from clickhouse_byoc.contract.names import (
     DELETED_DAYS_FACT,
     MONITORING_NAMESPACE,
@@ -22,7 +21,10 @@ from clickhouse_byoc.contract.names import (
 from clickhouse_byoc.contract.objects import deployment_from, requested_warehouse, service_from
 from clickhouse_byoc.contract.outline import warehouse_name_of
 from clickhouse_byoc.contract.server_cloud import ServerCloud, StorageType
+from clickhouse_byoc.contract.service_spec import GIB
+from clickhouse_byoc.contract.service_status import service_status_of
 from clickhouse_byoc.contract.storage import recorded_storage
+from clickhouse_byoc.contract.warehouse_status import warehouse_status_of
 from clickhouse_byoc.costs.bill import (
     Activity,
     Claim,
@@ -48,7 +50,6 @@ from clickhouse_byoc.operations.cluster import (
 )
 from clickhouse_byoc.operations.existing_objects import existing_object
 from clickhouse_byoc.operations.facts import find_facts
-from clickhouse_byoc.operations.services.view import service_view
 from clickhouse_byoc.telemetry.stored_data import backup_bytes, shares_data
 from clickhouse_byoc.warehouses.server.storage_profiles import uses_bucket
 
@@ -203,7 +204,7 @@ def warehouse_use(
     document: Document, services: Sequence[Document], activity: Mapping[str, Activity]
 ) -> WarehouseUse:
     warehouse = requested_warehouse(document)
-    one_copy = ((document.get("status") or {}).get("data") or {}).get("bytes", 0)
+    one_copy = warehouse_status_of(document).data_bytes
     is_shared = warehouse.seeding or shares_data(document)
     copies = 1 if is_shared else sum(service_from(each).replicas for each in services)
     return WarehouseUse(
@@ -215,8 +216,11 @@ def warehouse_use(
 
 
 def service_use(document: Document, activity: Mapping[str, Activity]) -> ServiceUse:
-    service, replicas = service_from(document), service_view(document).replicas
-    units = ((document.get("status") or {}).get("recommendation") or {}).get("units")
+    service, status = service_from(document), service_status_of(document)
+    replicas, units = (
+        status.replicas,
+        status.recommendation.units if status.recommendation else None,
+    )
     return ServiceUse(
         service=service,
         running_gib=sum(

@@ -20,6 +20,7 @@ from clickhouse_byoc.contract.server_config import (
     server_config_id,
     server_config_section,
 )
+from clickhouse_byoc.contract.service_status import service_status_of
 from clickhouse_byoc.errors import InvalidRequestError, OperationError
 from clickhouse_byoc.operations.cluster import SECRET, SERVICE, WAREHOUSE, Cluster, Kind
 from clickhouse_byoc.operations.existing_objects import existing_object
@@ -157,7 +158,7 @@ class ServerConfigs:
         """A change of the warehouse does not change the generation of the service."""
         service = service_from(document)
         shared = self.warehouse(service.warehouse).server_config
-        reported: str = (document.get("status") or {}).get("serverConfigId", "")
+        reported = service_status_of(document).server_config_id
         return reported == server_config_id(shared, service.server_config)
 
     def refuse_new_problems(self, owner: Owner, before: Layer, after: Layer) -> None:

@@ -4,6 +4,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from datetime import datetime, timedelta
 
+from clickhouse_byoc.contract.service_status import State
 from clickhouse_byoc.scaling.copying import Progress
 from clickhouse_byoc.scaling.replicas import (
     ObservedReplicas,
@@ -19,7 +20,7 @@ from clickhouse_byoc.scaling.selection import (
     stale_replicas,
     surplus,
 )
-from clickhouse_byoc.scaling.steps import Action, Reason, State, Step
+from clickhouse_byoc.scaling.steps import Action, Reason, Step
 from clickhouse_byoc.scaling.time_limits import Limits
 
 

@@ -3,9 +3,10 @@
 from dataclasses import replace
 from datetime import datetime, timedelta
 
+from clickhouse_byoc.contract.service_status import State
 from clickhouse_byoc.scaling.replicas import DatabaseChanges, ObservedReplicas, ReplicaSeen
 from clickhouse_byoc.scaling.selection import rids
-from clickhouse_byoc.scaling.steps import Action, Reason, State, Step
+from clickhouse_byoc.scaling.steps import Action, Reason, Step
 
 SHORT_QUERY = timedelta(seconds=1)
 """Sharing a database waits this long for running queries, and does not start beside longer ones."""

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field, replace
-from datetime import datetime, timedelta
+from dataclasses import dataclass, replace
+from datetime import timedelta
 from enum import StrEnum
+
+from clickhouse_byoc.contract.warehouse_data import DataSize, Transfer, WarehouseData
 
 MIB, GIB = 1024**2, 1024**3
 START = timedelta(minutes=3)
@@ -29,33 +31,6 @@ MIN_TIMED_PARTS = 500
 MIN_CHANGED_BYTES, MIN_CHANGED_PARTS = 64 * MIB, 100
 BYTES_TOLERANCE, PARTS_TOLERANCE = 0.1, 0.25
 """Inserts and merges change the size all the time. A recorded one stays while it is this close."""
-
-
-@dataclass(frozen=True, kw_only=True)
-class DataSize:
-    """Active parts of the replicated tables on one replica."""
-
-    bytes: int = 0
-    parts: int = 0
-
-
-@dataclass(frozen=True, kw_only=True)
-class Transfer:
-    """A new replica got this much data in this time."""
-
-    size: DataSize
-    seconds: int
-    ended_at: datetime
-
-
-@dataclass(frozen=True, kw_only=True)
-class WarehouseData:
-    size: DataSize = field(default_factory=DataSize)
-    last_copy: Transfer | None = None
-    last_seed: Transfer | None = None
-    """This may also be from a replica that shares the data: both take time for each part."""
-    timed_until: datetime | None = None
-    """Transfers that ended by then have been looked at. The data may have grown since."""
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -3,75 +3,22 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
-from enum import StrEnum
 
+from clickhouse_byoc.contract.scaling_state import (
+    FREE,
+    By,
+    Held,
+    Memory,
+    SkippedRule,
+)
 from clickhouse_byoc.scaling.estimates import needs_new_replicas
 from clickhouse_byoc.scaling.schedule import Entry, Occurrence, lasts_until, latest_begun
-from clickhouse_byoc.scaling.slow_changes import NO_DEMAND, Demand, is_slow
+from clickhouse_byoc.scaling.slow_changes import is_slow
 
 PROTECTION = timedelta(hours=3)
 """Metrics do not undo a requested size for this long. We chose this value."""
-
-
-class By(StrEnum):
-    """Who requested a size."""
-
-    BOUNDS = "bounds"
-    PERSON = "person"
-    SCHEDULE = "schedule"
-    METRICS = "metrics"
-
-
-@dataclass(frozen=True, kw_only=True)
-class Held:
-    """Recent requests, which limit what metrics may change."""
-
-    by: By | None = None
-    until: datetime | None = None
-    floor_units: int = 1
-    floor_replicas: int = 1
-    ceiling_units: int | None = None
-
-    def at(self, now: datetime) -> Held:
-        return self if self.until is not None and now < self.until else FREE
-
-
-FREE = Held()
-
-
-@dataclass(frozen=True, kw_only=True)
-class SkippedRule:
-    """A rule that would have been over before its new replicas served."""
-
-    name: str
-    at: datetime
-    lasts: timedelta
-    takes: timedelta
-
-
-@dataclass(frozen=True, kw_only=True)
-class Memory:
-    """Sizing state kept in the Service object between checks."""
-
-    seen_units: int | None = None
-    seen_replicas: int | None = None
-    checked_at: datetime | None = None
-    """Time up to which the schedule has been processed."""
-    schedule: str = ""
-    """Identifies the processed schedule, so that a new one does not apply retroactively."""
-    rule: str = ""
-    rule_began: datetime | None = None
-    rule_ends: datetime | None = None
-    replicas_before: int | None = None
-    units_before: int | None = None
-    held: Held = field(default_factory=Held)
-    last_horizontal: datetime | None = None
-    crash_bytes: int = 0
-    crash_at: datetime | None = None
-    demand: Demand = NO_DEMAND
-    skipped: SkippedRule | None = None
 
 
 @dataclass(frozen=True, kw_only=True)

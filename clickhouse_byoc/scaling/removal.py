@@ -3,6 +3,7 @@
 from dataclasses import replace
 from datetime import datetime, timedelta
 
+from clickhouse_byoc.contract.service_status import State
 from clickhouse_byoc.scaling.creation import wait_for
 from clickhouse_byoc.scaling.database_changes import can_share
 from clickhouse_byoc.scaling.replicas import ObservedReplicas, PodPhase, ReplicaSeen
@@ -14,7 +15,7 @@ from clickhouse_byoc.scaling.selection import (
     stale_replicas,
     surplus,
 )
-from clickhouse_byoc.scaling.steps import Action, Reason, State, Step
+from clickhouse_byoc.scaling.steps import Action, Reason, Step
 
 
 def fence(seen: ObservedReplicas, now: datetime) -> Step | None:

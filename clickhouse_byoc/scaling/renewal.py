@@ -4,8 +4,9 @@ from dataclasses import replace
 from datetime import datetime
 
 from clickhouse_byoc.contract.releases import Window
+from clickhouse_byoc.contract.service_status import State
 from clickhouse_byoc.scaling.replicas import ObservedReplicas, ReplicaSeen
-from clickhouse_byoc.scaling.steps import Reason, State
+from clickhouse_byoc.scaling.steps import Reason
 
 
 def is_outdated(seen: ObservedReplicas, replica: ReplicaSeen) -> bool:

@@ -3,10 +3,11 @@
 from dataclasses import replace
 from datetime import datetime
 
+from clickhouse_byoc.contract.service_status import State
 from clickhouse_byoc.scaling.database_changes import step_on
 from clickhouse_byoc.scaling.replicas import ObservedReplicas, PodPhase, ReplicaSeen, StartRepair
 from clickhouse_byoc.scaling.serving import has_all_tables
-from clickhouse_byoc.scaling.steps import Action, Reason, State, Step
+from clickhouse_byoc.scaling.steps import Action, Reason, Step
 
 OUTDATED = "-outdated"
 """Suffix of the hash of a replica that differs from the definition with that hash."""

@@ -9,11 +9,12 @@ from collections.abc import Callable
 from dataclasses import replace
 from datetime import datetime, timedelta
 
+from clickhouse_byoc.contract.service_status import State
 from clickhouse_byoc.scaling import creation, database_changes, removal, repair, seeding, serving
 from clickhouse_byoc.scaling.renewal import deferred_replicas, renews
 from clickhouse_byoc.scaling.replicas import ObservedReplicas
 from clickhouse_byoc.scaling.selection import matching_replicas
-from clickhouse_byoc.scaling.steps import Action, Operation, Reason, State, Step
+from clickhouse_byoc.scaling.steps import Action, Operation, Reason, Step
 from clickhouse_byoc.scaling.time_limits import Limits
 
 Rule = Callable[[ObservedReplicas, datetime], Step | None]

@@ -3,6 +3,7 @@
 from dataclasses import replace
 from datetime import datetime, timedelta
 
+from clickhouse_byoc.contract.service_status import State
 from clickhouse_byoc.scaling.creation import describe_failure, why_failed
 from clickhouse_byoc.scaling.replicas import (
     ObservedReplicas,
@@ -12,7 +13,7 @@ from clickhouse_byoc.scaling.replicas import (
 )
 from clickhouse_byoc.scaling.seeds import Doubt, SeedPhase, SeedRecord
 from clickhouse_byoc.scaling.selection import rids
-from clickhouse_byoc.scaling.steps import Action, Reason, State, Step
+from clickhouse_byoc.scaling.steps import Action, Reason, Step
 
 LAGGING = "lagging"
 """This replaces the hash of a replica, so that it differs from the wanted one."""

@@ -7,12 +7,13 @@ one of its own service, so a fault that all of them share takes none of them out
 from dataclasses import replace
 from datetime import datetime
 
+from clickhouse_byoc.contract.service_status import State
 from clickhouse_byoc.scaling.creation import is_due, is_measured
 from clickhouse_byoc.scaling.database_changes import step_on
 from clickhouse_byoc.scaling.replicas import ObservedReplicas, PodPhase, Probe, ReplicaSeen
 from clickhouse_byoc.scaling.seeding import LAGGING
 from clickhouse_byoc.scaling.selection import capacity, replicas_to_keep, rids, surplus
-from clickhouse_byoc.scaling.steps import Action, Reason, State, Step
+from clickhouse_byoc.scaling.steps import Action, Reason, Step
 
 CLEARLY_MORE = 2
 """Replicas that are equally overloaded never lack exactly the same number of parts."""

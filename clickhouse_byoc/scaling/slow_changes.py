@@ -6,10 +6,12 @@ peaks, which do not show that, so it is counted here. We chose all values.
 
 from __future__ import annotations
 
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from datetime import datetime, timedelta
 
+from clickhouse_byoc.contract.recommendation import Delay
 from clickhouse_byoc.contract.scaling import Policy
+from clickhouse_byoc.contract.scaling_state import NO_DEMAND, Demand
 from clickhouse_byoc.scaling import horizontal, vertical
 from clickhouse_byoc.scaling.sizing import WindowSummary, out_of_memory_floor, recommend
 
@@ -29,39 +31,10 @@ NOT_QUIET = frozenset(
 )
 
 
-@dataclass(frozen=True, kw_only=True)
-class Demand:
-    """Tracks how long one size has been too small or too large. It changes when a period begins or
-    ends, not with every minute."""
-
-    units: int = 0
-    replicas: int = 0
-    busy_since: datetime | None = None
-    busy_before: timedelta = ZERO
-    """Sum of the earlier busy periods."""
-    busy_until: datetime | None = None
-    """End of the last of them."""
-    crashes: int = 0
-    crashed_at: datetime | None = None
-    quiet_since: datetime | None = None
-
-    def busy_for(self, now: datetime) -> timedelta:
-        """Excludes the time for which a peak that is over stays in the recent window."""
-        ongoing = now - self.busy_since - RECENT if self.busy_since else ZERO
-        return self.busy_before + max(ongoing, ZERO)
-
-
-NO_DEMAND = Demand()
-
-
-@dataclass(frozen=True, kw_only=True)
-class Delay:
-    """Figures of a change that is held back."""
-
-    takes: timedelta
-    lasted: timedelta
-    needed: timedelta
-    crashes: int = 0
+def busy_for(demand: Demand, now: datetime) -> timedelta:
+    """Excludes the time for which a peak that is over stays in the recent window."""
+    ongoing = now - demand.busy_since - RECENT if demand.busy_since else ZERO
+    return demand.busy_before + max(ongoing, ZERO)
 
 
 def is_slow(takes: timedelta) -> bool:
@@ -163,7 +136,7 @@ def count_load(
         return replace(demand, busy_since=demand.busy_since or now, busy_until=None)
     if demand.busy_since is None:
         return demand
-    return replace(demand, busy_since=None, busy_before=demand.busy_for(now), busy_until=now)
+    return replace(demand, busy_since=None, busy_before=busy_for(demand, now), busy_until=now)
 
 
 def count_quiet(demand: Demand, seen: timedelta | None, *, ended: bool, now: datetime) -> Demand:
@@ -175,7 +148,7 @@ def count_quiet(demand: Demand, seen: timedelta | None, *, ended: bool, now: dat
 
 
 def growth_delay(demand: Demand, takes: timedelta, now: datetime) -> Delay | None:
-    lasted = demand.busy_for(now)
+    lasted = busy_for(demand, now)
     if lasted >= takes or demand.crashes >= CRASHES_TO_GROW:
         return None
     return Delay(takes=takes, lasted=lasted, needed=takes, crashes=demand.crashes)

@@ -4,6 +4,8 @@ from dataclasses import dataclass
 from datetime import datetime, timedelta
 from enum import StrEnum
 
+from clickhouse_byoc.contract.service_status import State
+
 
 @dataclass(frozen=True, kw_only=True)
 class WantedReplicas:
@@ -15,22 +17,6 @@ class WantedReplicas:
     problem: str = ""
     """Why no such replica can be created."""
     has_cache: bool = False
-
-
-class State(StrEnum):
-    QUEUED = "Queued"
-    MAKE = "Make"
-    SCHEDULE = "Schedule"
-    START = "Start"
-    SYNC = "Sync"
-    WARM = "Warm"
-    ADMIT = "Admit"
-    DRAIN = "Drain"
-    SYNC_OUT = "SyncOut"
-    REMOVE = "Remove"
-    DONE = "Done"
-    ABORT = "Abort"
-    FAILED = "Failed"
 
 
 class Action(StrEnum):

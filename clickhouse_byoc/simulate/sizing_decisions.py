@@ -7,8 +7,9 @@ from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 
 from clickhouse_byoc.contract.scaling import Policy as SizingPolicy
+from clickhouse_byoc.contract.scaling_state import Demand, Memory
 from clickhouse_byoc.scaling import horizontal, slow_changes, vertical
-from clickhouse_byoc.scaling.precedence import Memory, Present, follow_schedule
+from clickhouse_byoc.scaling.precedence import Present, follow_schedule
 from clickhouse_byoc.scaling.schedule import Entry
 from clickhouse_byoc.scaling.sizing import WindowSummary
 from clickhouse_byoc.simulate.setting import Policy, Setting
@@ -145,7 +146,7 @@ class SimulatedService:
         if decision.apply:
             self.wanted = replace(self.wanted, units=decision.units)
 
-    def remember(self, demand: slow_changes.Demand) -> None:
+    def remember(self, demand: Demand) -> None:
         if demand is not self.memory.demand:
             self.memory = replace(self.memory, demand=demand)
 

@@ -5,9 +5,11 @@ from datetime import datetime
 from typing import Any
 
 from clickhouse_byoc.contract.documents import Document, ReadOnlyDocument
-from clickhouse_byoc.contract.moments import moment_text
+from clickhouse_byoc.contract.moments import moment_text, optional_text
 from clickhouse_byoc.contract.objects import requested_warehouse, service_from
+from clickhouse_byoc.contract.service_status import service_status_of
 from clickhouse_byoc.contract.unreadable import parse_readable
+from clickhouse_byoc.contract.warehouse_status import warehouse_status_of
 
 SCHEMA = 1
 
@@ -37,34 +39,32 @@ def warehouse_state(
     document: ReadOnlyDocument, services: Sequence[tuple[str, Document]]
 ) -> dict[str, Any]:
     """`services` are the states of all services, each with the name of its warehouse."""
-    warehouse, status = requested_warehouse(document), document.get("status") or {}
-    keeper = status.get("keeper") or {}
+    warehouse, status = requested_warehouse(document), warehouse_status_of(document)
     return {
         "name": warehouse.name,
-        "phase": status.get("phase", "Pending"),
-        "version": status.get("version", ""),
+        "phase": status.phase or "Pending",
+        "version": status.version,
         "storageProfile": warehouse.profile,
-        "keeperMembers": keeper.get("members", 0),
-        "keeperReady": keeper.get("ready", 0),
+        "keeperMembers": status.keeper.members or 0,
+        "keeperReady": status.keeper.ready or 0,
         "services": [state for name, state in services if name == warehouse.name],
     }
 
 
 def service_state(document: ReadOnlyDocument) -> dict[str, Any]:
-    service, status = service_from(document), document.get("status") or {}
-    op = status.get("op") or {}
+    service, status = service_from(document), service_status_of(document)
     return {
         "name": service.name,
         "role": service.role.value,
         "access": service.access.value,
-        "phase": status.get("phase", "Pending"),
-        "version": status.get("version", ""),
+        "phase": status.phase or "Pending",
+        "version": status.version,
         "replicas": service.replicas,
-        "readyReplicas": status.get("readyReplicas", 0),
-        "memoryGib": status.get("memoryGib", 0),
-        "operation": op.get("state", ""),
-        "reason": op.get("reason", ""),
-        "since": status.get("since", ""),
+        "readyReplicas": status.ready_replicas or 0,
+        "memoryGib": status.memory_gib,
+        "operation": status.op.state if status.op else "",
+        "reason": status.op.reason if status.op else "",
+        "since": optional_text(status.since) or "",
     }
 
 

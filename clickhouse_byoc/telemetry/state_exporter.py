@@ -13,6 +13,7 @@ from prometheus_client import CollectorRegistry, Counter, Gauge
 
 from clickhouse_byoc.clouds.destination import Destination, Send
 from clickhouse_byoc.contract.outline import warehouse_name_of
+from clickhouse_byoc.contract.service_status import OperationStatus, service_status_of
 from clickhouse_byoc.telemetry.deployment_state import deployment_state, with_timestamp
 from clickhouse_byoc.telemetry.program import Cluster, Loop, cloud_of_pod, run_program
 from clickhouse_byoc.telemetry.wanted_state import WantedState
@@ -73,13 +74,13 @@ class StateMetrics:
             gauge.clear()
         for service in services:
             names = (warehouse_name_of(service), service["metadata"]["name"])
-            status = service.get("status") or {}
-            op = status.get("op") or {}
-            self.given_up.labels(*names).set(op.get("state") == "Failed" and not op.get("retryAt"))
-            self.failures.labels(*names).set(op.get("failures", 0))
-            for replica in status.get("replicas") or ():
-                if copy := replica.get("copy"):
-                    self.copying.labels(*names, replica["rid"]).set(not copy.get("stoppedSeconds"))
+            status = service_status_of(service)
+            op = status.op or OperationStatus()
+            self.given_up.labels(*names).set(op.state == "Failed" and not op.retry_at)
+            self.failures.labels(*names).set(op.failures)
+            for replica in status.replicas:
+                if replica.copy:
+                    self.copying.labels(*names, replica.rid).set(not replica.copy.stopped_seconds)
 
 
 @dataclass

@@ -12,6 +12,7 @@ from clickhouse_byoc.common.prometheus import MetricsError, Prometheus
 from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.contract.outline import warehouse_name_of
 from clickhouse_byoc.contract.storage import recorded_storage
+from clickhouse_byoc.contract.warehouse_status import warehouse_status_of
 from clickhouse_byoc.telemetry.hourly_usage import ServiceName, StoredBytes
 from clickhouse_byoc.telemetry.program import Cluster
 
@@ -96,5 +97,4 @@ def backup_bytes(backups: Iterable[ReadOnlyDocument]) -> dict[str, int]:
 
 
 def shares_data(warehouse: ReadOnlyDocument) -> bool:
-    status = warehouse.get("status") or {}
-    return bool((status.get("storage") or {}).get("sharedBytes"))
+    return bool(warehouse_status_of(warehouse).storage.shared_bytes)

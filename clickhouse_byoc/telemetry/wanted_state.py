@@ -10,12 +10,13 @@ from prometheus_client.core import GaugeMetricFamily
 from prometheus_client.registry import Collector
 
 from clickhouse_byoc.contract.documents import ReadOnlyDocument
-from clickhouse_byoc.contract.loss import loss_from
 from clickhouse_byoc.contract.model import Service
 from clickhouse_byoc.contract.objects import service_from
 from clickhouse_byoc.contract.problems import problems_in
+from clickhouse_byoc.contract.service_status import Phase, ServiceStatus, service_status_of
 from clickhouse_byoc.contract.unreadable import parse_readable
-from clickhouse_byoc.warehouses.lifecycle.phases import NEVER_RAN, Phase
+from clickhouse_byoc.contract.warehouse_status import warehouse_status_of
+from clickhouse_byoc.warehouses.lifecycle.phases import NEVER_RAN
 
 SERVICE_GAUGES = {
     "should_serve": "1 if the service has started, and should answer now.",
@@ -66,42 +67,39 @@ class WantedState(Collector):
 
 
 def service_values(document: ReadOnlyDocument) -> Values:
-    service, status = service_from(document), document.get("status") or {}
+    service, status = service_from(document), service_status_of(document)
     expected = expectation(service, status)
     problems = {each.condition for each in problems_in(status)}
     return [service.warehouse, service.name], {
         expected.value: 1,
-        "unserved": expected is Expectation.SERVE and not status.get("readyReplicas"),
-        "inserts_fail": expected is Expectation.SERVE and bool(status.get("writeFailure")),
+        "unserved": expected is Expectation.SERVE and not status.ready_replicas,
+        "inserts_fail": expected is Expectation.SERVE and bool(status.write_failure),
         "tables_unhealthy": "TablesHealthy" in problems,
     }
 
 
-def expectation(service: Service, status: ReadOnlyDocument) -> Expectation:
+def expectation(service: Service, status: ServiceStatus) -> Expectation:
     """The spec and the requests count before the phase, which is stale without a controller."""
-    phase, idle = status.get("phase"), status.get("idle") or {}
+    phase, idle = status.phase or None, status.idle
     if service.deleting or service.stop_wanted:
         return Expectation.NOTHING
-    if phase in (Phase.QUIESCING, Phase.IDLE) or (phase == Phase.STOPPING and idle.get("sleep")):
-        called = service.requests.wake not in ("", idle.get("wakeSeen"))
-        return Expectation.WAKE if called else Expectation.NOTHING
+    if phase in (Phase.QUIESCING, Phase.IDLE) or (phase == Phase.STOPPING and idle.sleep):
+        return Expectation.WAKE if idle.called(service.requests) else Expectation.NOTHING
     if phase in (Phase.STOPPING, Phase.STOPPED):
         return Expectation.WAKE
-    if status.get("readyReplicas") or phase not in (*NEVER_RAN, Phase.WAKING):
+    if status.ready_replicas or phase not in (*NEVER_RAN, Phase.WAKING):
         return Expectation.SERVE
     if phase == Phase.WAKING:
         return Expectation.WAKE
-    copies = (each.get("copy") for each in status.get("replicas") or ())
-    copying = any(each and not each.get("stoppedSeconds") for each in copies)
+    copying = any(each.copy and not each.copy.stopped_seconds for each in status.replicas)
     refused = any(each.condition == "Accepted" for each in problems_in(status))
     return Expectation.NOTHING if copying or refused else Expectation.CREATE
 
 
 def warehouse_values(document: ReadOnlyDocument) -> Values:
-    meta, status = document["metadata"], document.get("status") or {}
-    keeper = status.get("keeper") or {}
-    runs = keeper.get("founded") and "deletionTimestamp" not in meta
+    meta, status = document["metadata"], warehouse_status_of(document)
+    runs = status.keeper.founded and "deletionTimestamp" not in meta
     return [meta["name"]], {
-        "keeper_voters": keeper.get("counted", 0) if runs else 0,
-        "tables_with_loss": len(loss_from(status).open_tables),
+        "keeper_voters": status.keeper.counted or 0 if runs else 0,
+        "tables_with_loss": len(status.loss.open_tables),
     }

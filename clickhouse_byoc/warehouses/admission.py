@@ -6,14 +6,9 @@ from dataclasses import dataclass
 from enum import StrEnum
 
 from clickhouse_byoc.contract.image_names import release_of
-from clickhouse_byoc.contract.model import (
-    Deployment,
-    Desired,
-    Disk,
-    Service,
-    Warehouse,
-    server_image,
-)
+from clickhouse_byoc.contract.model import Deployment, Service, Warehouse, server_image
+from clickhouse_byoc.contract.service_spec import Desired
+from clickhouse_byoc.contract.warehouse_spec import Disk
 from clickhouse_byoc.warehouses.backups.storage import places
 from clickhouse_byoc.warehouses.server.storage_profiles import PROFILES, missing_engine
 

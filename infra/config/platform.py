@@ -11,7 +11,7 @@ from pydantic.alias_generators import to_camel, to_snake
 
 from clickhouse_byoc.components.kubernetes.images import is_pinned
 from clickhouse_byoc.components.kubernetes.names import LETS_ENCRYPT, Autoscaling, ImageName
-from clickhouse_byoc.contract.schemas.warehouse import VERSION_PATTERN
+from clickhouse_byoc.contract.warehouse_spec import VERSION_PATTERN
 from clickhouse_byoc.infra.config.aws.private_link import PrivateLinkConfig
 from clickhouse_byoc.infra.config.cidr import Cidr
 from clickhouse_byoc.infra.config.notations import bare_version

@@ -5,9 +5,14 @@ from typing import Annotated
 
 from pydantic import AfterValidator, BeforeValidator, Field
 
-from clickhouse_byoc.contract.schemas.server_config import DESCRIPTIONS, FILES_SECRET
-from clickhouse_byoc.contract.schemas.service import OBJECT_NAME
-from clickhouse_byoc.contract.server_config import Group, ServerConfig, server_config_from
+from clickhouse_byoc.contract.schemas.parts import OBJECT_PATTERN
+from clickhouse_byoc.contract.server_config import (
+    DESCRIPTIONS,
+    FILES_SECRET,
+    Group,
+    ServerConfig,
+    server_config_from,
+)
 from clickhouse_byoc.infra.config.section import Finding, Secret, Section, pattern_validator, wrong
 from clickhouse_byoc.warehouses.server.config_problems import config_problems
 
@@ -15,7 +20,9 @@ SecretName = Annotated[
     str,
     Field(max_length=253),
     AfterValidator(
-        pattern_validator(OBJECT_NAME, "is not a valid Secret name", "Use a name such as main-tls")
+        pattern_validator(
+            OBJECT_PATTERN, "is not a valid Secret name", "Use a name such as main-tls"
+        )
     ),
 ]
 

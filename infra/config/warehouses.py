@@ -17,18 +17,18 @@ from clickhouse_byoc.contract.limits import (
     UNIT_GIB,
     ZONE_SAFE_REPLICAS,
 )
-from clickhouse_byoc.contract.model import Access as Access
-from clickhouse_byoc.contract.model import Disk as Disk
-from clickhouse_byoc.contract.model import Role as Role
 from clickhouse_byoc.contract.model import Service, Warehouse
 from clickhouse_byoc.contract.names import MAX_SERVICE_NAME_LENGTH, MAX_WAREHOUSE_NAME_LENGTH
 from clickhouse_byoc.contract.releases import WINDOW_HOURS, Channel
 from clickhouse_byoc.contract.schemas.defaults import default_and_limits
-from clickhouse_byoc.contract.schemas.service import HOST_NAME, MAX_HOSTS
-from clickhouse_byoc.contract.schemas.service import SPEC as SERVICE
-from clickhouse_byoc.contract.schemas.warehouse import SPEC as WAREHOUSE
+from clickhouse_byoc.contract.service_spec import HOST_NAME, MAX_HOSTS
+from clickhouse_byoc.contract.service_spec import SPEC as SERVICE
+from clickhouse_byoc.contract.service_spec import Access as Access
+from clickhouse_byoc.contract.service_spec import Role as Role
 from clickhouse_byoc.contract.storage import Garbage
 from clickhouse_byoc.contract.volume import Throughput, Volume
+from clickhouse_byoc.contract.warehouse_spec import SPEC as WAREHOUSE
+from clickhouse_byoc.contract.warehouse_spec import Disk as Disk
 from clickhouse_byoc.infra.config.cidr import Cidr
 from clickhouse_byoc.infra.config.section import (
     AnyCase,

@@ -51,11 +51,6 @@ class PipeSourceKafkaArgsDict(TypedDict, total=False):
     schema_registry: PipeSourceKafkaSchemaRegistryArgsDict
 
 
-class PipeSourcePostgresSettingsArgsDict(TypedDict, total=False):
-    replication_mode: Literal["cdc", "cdc_only"]
-    publication_name: pulumi.Input[str]
-
-
 class PipeSourcePostgresTableMappingsArgsDict(TypedDict, total=False):
     source_schema_name: pulumi.Input[str]
     source_table: Required[pulumi.Input[str]]
@@ -65,7 +60,22 @@ class PipeSourcePostgresTableMappingsArgsDict(TypedDict, total=False):
     partition_by_expr: pulumi.Input[str]
 
 
+class PipeSourcePostgresSettingsArgsDict(TypedDict, total=False):
+    replication_mode: Literal["cdc", "cdc_only"]
+    publication_name: pulumi.Input[str]
+
+
 class PipeSourcePostgresArgsDict(TypedDict, total=False):
+    host: Required[pulumi.Input[str]]
+    database: Required[pulumi.Input[str]]
+    table_mappings: Required[Sequence[PipeSourcePostgresTableMappingsArgsDict]]
+    port: pulumi.Input[int]
+    disable_tls: pulumi.Input[bool]
+    skip_cert_verification: pulumi.Input[bool]
+    ca_certificate: pulumi.Input[str]
+    settings: PipeSourcePostgresSettingsArgsDict
+    resync_token: pulumi.Input[str]
+    keep_slot: pulumi.Input[bool]
     type: Literal[
         "postgres",
         "supabase",
@@ -79,16 +89,6 @@ class PipeSourcePostgresArgsDict(TypedDict, total=False):
         "crunchybridge",
         "tigerdata",
     ]
-    host: Required[pulumi.Input[str]]
-    port: pulumi.Input[int]
-    database: Required[pulumi.Input[str]]
-    disable_tls: pulumi.Input[bool]
-    skip_cert_verification: pulumi.Input[bool]
-    ca_certificate: pulumi.Input[str]
-    settings: PipeSourcePostgresSettingsArgsDict
-    table_mappings: Required[Sequence[PipeSourcePostgresTableMappingsArgsDict]]
-    resync_token: pulumi.Input[str]
-    keep_slot: pulumi.Input[bool]
 
 
 class PipeSourceArgsDict(TypedDict, total=False):

@@ -13,7 +13,7 @@ from pydantic.alias_generators import to_snake
 
 from clickhouse_byoc.contract.destinations import Destination, check_source
 from clickhouse_byoc.contract.documents import Document
-from clickhouse_byoc.contract.pipes.objects import source_from
+from clickhouse_byoc.contract.pipes.sources import source_from
 from clickhouse_byoc.contract.schemas.parts import Schema
 from clickhouse_byoc.errors import InvalidRequestError
 from clickhouse_byoc.infra.config.problem import Problem

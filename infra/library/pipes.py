@@ -10,8 +10,7 @@ import pulumi_kubernetes as kubernetes
 from clickhouse_byoc.components.kubernetes.secrets import secret_data
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.names import NAMESPACE, PIPE_LABEL
-from clickhouse_byoc.contract.pipes import schema
-from clickhouse_byoc.contract.pipes.model import MAX_PIPE_NAME_LENGTH, SECRET_PREFIX
+from clickhouse_byoc.contract.pipes.model import MAX_PIPE_NAME_LENGTH, SECRET_PREFIX, SPEC
 from clickhouse_byoc.infra.config.destinations import destinations_of
 from clickhouse_byoc.infra.config.problem import Problem
 from clickhouse_byoc.infra.library.deployment import BaseDeployment
@@ -47,7 +46,7 @@ class Pipe(pulumi.ComponentResource):
         warehouses, service, after = find_service(source, values)
         own_name, credentials = values.pop("name", name), dict(values.pop("credentials", {}))
         reader = SpecReader()
-        spec = reader.read(schema.SPEC, values | {"service": service}, "")
+        spec = reader.read(SPEC, values | {"service": service}, "")
         if not isinstance(own_name, str) or not NAME.fullmatch(own_name):
             right = f"Use up to {MAX_PIPE_NAME_LENGTH} lower-case letters, digits and hyphens"
             reader.refuse("name", f'"{own_name}"', "is not a valid name", right)

@@ -19,7 +19,7 @@ from pydantic.alias_generators import to_snake
 
 from clickhouse_byoc.aws.deployment import STAND_INS as AWS
 from clickhouse_byoc.azure.deployment import STAND_INS as AZURE
-from clickhouse_byoc.contract.pipes.schema import SPEC as PIPE
+from clickhouse_byoc.contract.pipes.model import SPEC as PIPE
 from clickhouse_byoc.contract.schemas.parts import Schema
 from clickhouse_byoc.gcp.deployment import STAND_INS as GCP
 from clickhouse_byoc.infra.config.azure.stack import AzureStackConfig

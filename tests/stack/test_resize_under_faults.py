@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from clickhouse_byoc.scaling.steps import State
+from clickhouse_byoc.contract.service_status import State
 from tests.stack.breaking import (
     DOOMED,
     Harm,

@@ -209,10 +209,10 @@ def allow(
     as_json: JsonOption = False,
 ) -> None:
     """Approve requests in advance: always, never or in a window."""
-    from clickhouse_byoc.access.policy import Mode
     from clickhouse_byoc.cli.access.tables import policy_text
     from clickhouse_byoc.cli.connection import access_requests_of
     from clickhouse_byoc.cli.errors import UsageError
+    from clickhouse_byoc.contract.access_policy import Mode
 
     requests = access_requests_of(stack)
     if mode is None:

@@ -18,7 +18,7 @@ from clickhouse_byoc.cli.pipes import creation, options
 from clickhouse_byoc.cli.stack import StackOption
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.names import NAMESPACE
-from clickhouse_byoc.contract.pipes.model import BLOB_SCHEME
+from clickhouse_byoc.contract.pipes.sources import BLOB_SCHEME
 
 
 def bucket(

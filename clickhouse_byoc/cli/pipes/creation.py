@@ -64,7 +64,7 @@ def split_pair(option: str, text: str, separator: str, example: str) -> tuple[st
 
 
 def credentials_for(source: Document, given: Mapping[str, str | None]) -> dict[str, str]:
-    from clickhouse_byoc.contract.pipes.objects import source_from
+    from clickhouse_byoc.contract.pipes.sources import source_from
 
     return find_credentials(source_from(source).credentials, given)
 

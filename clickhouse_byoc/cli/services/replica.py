@@ -16,9 +16,10 @@ from clickhouse_byoc.contract.names import NAMESPACE
 
 if TYPE_CHECKING:
     from clickhouse_byoc.contract.documents import Document
+    from clickhouse_byoc.contract.service_status import ReplicaStatus
     from clickhouse_byoc.operations.cluster import Cluster
     from clickhouse_byoc.operations.services.discard import Loss
-    from clickhouse_byoc.operations.services.view import ReplicaView, ServiceView
+    from clickhouse_byoc.operations.services.view import ServiceView
 
 ReplicaArgument = Annotated[
     str,
@@ -204,7 +205,7 @@ def print_loss(loss: Loss, rid: str) -> None:
         print_line(f"Its rows in tables that are not replicated would be lost: {tables}.")
 
 
-def replica_of(cluster: Cluster, name: str, namespace: str) -> tuple[ServiceView, ReplicaView]:
+def replica_of(cluster: Cluster, name: str, namespace: str) -> tuple[ServiceView, ReplicaStatus]:
     """The replica and its service. The error for an unknown name lists the existing replicas."""
     from clickhouse_byoc.operations.services.services import Services
 
@@ -224,7 +225,7 @@ def replica_of(cluster: Cluster, name: str, namespace: str) -> tuple[ServiceView
     return found[0]
 
 
-def node_of(cluster: Cluster, view: ReplicaView, namespace: str) -> str:
+def node_of(cluster: Cluster, view: ReplicaStatus, namespace: str) -> str:
     from clickhouse_byoc.operations.cluster import POD
 
     pod = cluster.find(POD, view.pod, namespace) if view.pod else None

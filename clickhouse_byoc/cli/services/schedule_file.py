@@ -96,10 +96,10 @@ DAY_NAMES = ("monday", "tuesday", "wednesday", "thursday", "friday", "saturday",
 
 def entry_of(where: str, rule: Any) -> Entry:
     """Validates a rule against the Service schema, as the cluster does."""
-    from clickhouse_byoc.contract.schemas.scaling import SCHEDULE
+    from clickhouse_byoc.contract.service_spec import SPEC
     from clickhouse_byoc.warehouses.lifecycle.scaling_settings import entry_from
 
-    schema: Schema = SCHEDULE["items"]
+    schema: Schema = SPEC["properties"]["schedule"]["items"]
     fields: dict[str, Schema] = schema["properties"]
     if not isinstance(rule, dict):
         raise UsageError(f"{where} is not a mapping.", RIGHT)

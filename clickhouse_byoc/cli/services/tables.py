@@ -5,8 +5,10 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from clickhouse_byoc.cli.output import age, column, print_line, print_table
+from clickhouse_byoc.contract.conditions import ConditionStatus
 from clickhouse_byoc.contract.documents import UNKNOWN
-from clickhouse_byoc.operations.services.view import ConditionView, ReplicaView, ServiceView
+from clickhouse_byoc.contract.service_status import ReplicaStatus
+from clickhouse_byoc.operations.services.view import ServiceView
 from clickhouse_byoc.operations.warehouses.view import WarehouseView
 
 
@@ -65,7 +67,7 @@ def print_warehouses(warehouses: Sequence[WarehouseView]) -> None:
     )
 
 
-def print_replicas(replicas: Sequence[tuple[str, ReplicaView]]) -> None:
+def print_replicas(replicas: Sequence[tuple[str, ReplicaStatus]]) -> None:
     """Takes pairs of a service name and a replica."""
     columns = ["service", "replica", "phase", "serving", "size", "pod", "address", "reason"]
     print_table(
@@ -86,7 +88,7 @@ def print_replicas(replicas: Sequence[tuple[str, ReplicaView]]) -> None:
     )
 
 
-def print_conditions(conditions: Sequence[ConditionView]) -> None:
+def print_conditions(conditions: Sequence[ConditionStatus]) -> None:
     if not conditions:
         print_line("no conditions yet")
         return

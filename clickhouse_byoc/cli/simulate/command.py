@@ -228,6 +228,7 @@ def units(memory_gib: int, option: str) -> int:
 def estimate_of(
     size: int | None, speed: int | None, parts: int | None, *, seeding: bool
 ) -> Estimate | None:
+    from clickhouse_byoc.contract.warehouse_data import DataSize, WarehouseData
     from clickhouse_byoc.scaling import estimates
 
     if seeding != (parts is not None):
@@ -244,7 +245,7 @@ def estimate_of(
         )
     if size is None and not seeding:
         return None
-    data = estimates.WarehouseData(size=estimates.DataSize(bytes=size or 0, parts=parts or 0))
+    data = WarehouseData(size=DataSize(bytes=size or 0, parts=parts or 0))
     method = estimates.Method.SEED if seeding else estimates.Method.COPY
     return estimates.estimate_new_replicas(data, method, speed or estimates.ASSUMED_BYTES_PER_S)
 

@@ -140,7 +140,7 @@ def verify(
 
 
 def check_version(option: str, version: str | None) -> None:
-    from clickhouse_byoc.contract.schemas.warehouse import VERSION_PATTERN
+    from clickhouse_byoc.contract.warehouse_spec import VERSION_PATTERN
 
     if version is not None and not re.fullmatch(VERSION_PATTERN, version):
         raise UsageError(f"{option}: {version!r} is not a version.", "Use one such as 26.8.40.7.")

@@ -21,7 +21,7 @@ from clickhouse_byoc.contract.limits import KEEPER_MEMBERS
 from clickhouse_byoc.contract.names import NAMESPACE
 
 if TYPE_CHECKING:
-    from clickhouse_byoc.operations.warehouses.view import KeeperMemberView
+    from clickhouse_byoc.contract.keeper_ensemble import MemberStatus
 
 
 def scale_keeper(
@@ -60,7 +60,7 @@ def scale_keeper(
         say(f"{name}: {describe_members(view)}.")
 
 
-def print_members(members: tuple[KeeperMemberView, ...]) -> None:
+def print_members(members: tuple[MemberStatus, ...]) -> None:
     if not members:
         print_line("none yet")
         return

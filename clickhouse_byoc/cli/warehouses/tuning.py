@@ -110,8 +110,8 @@ def throughput_in(text: str) -> Throughput:
 
 
 def print_volumes(warehouses: Warehouses, name: str) -> None:
-    from clickhouse_byoc.contract.model import Disk
     from clickhouse_byoc.contract.objects import requested_warehouse, service_from
+    from clickhouse_byoc.contract.warehouse_spec import Disk
     from clickhouse_byoc.operations.services.services import Services
     from clickhouse_byoc.operations.warehouses.upgrade import read_offer
 

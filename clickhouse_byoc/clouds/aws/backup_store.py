@@ -11,7 +11,7 @@ import boto3
 from botocore.exceptions import BotoCoreError, ClientError
 
 from clickhouse_byoc.clouds.object_store import StoreError
-from clickhouse_byoc.contract.backup import Place
+from clickhouse_byoc.contract.backup_plan import Place
 from clickhouse_byoc.warehouses.backups.external_id import EXTERNAL_ID
 from clickhouse_byoc.warehouses.backups.storage import KEY, KEY_ID
 

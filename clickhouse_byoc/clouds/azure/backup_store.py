@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from clickhouse_byoc.clouds.azure.container import Container
 from clickhouse_byoc.clouds.azure.rest import Api, translate_errors
 from clickhouse_byoc.clouds.object_store import StoreError
-from clickhouse_byoc.contract.backup import Place
+from clickhouse_byoc.contract.backup_plan import Place
 
 SCHEME = "az"
 MAX_PAGES = 2

@@ -8,7 +8,7 @@ from google.cloud.storage import Bucket, Client
 
 from clickhouse_byoc.clouds.gcp.storage import FAILURES, RETRIES, TIMEOUT_S, NewClient
 from clickhouse_byoc.clouds.object_store import StoreError
-from clickhouse_byoc.contract.backup import Place
+from clickhouse_byoc.contract.backup_plan import Place
 
 BATCHES_AT_ONCE = 20
 """Requests with which one pass deletes objects, so that other objects are not delayed."""

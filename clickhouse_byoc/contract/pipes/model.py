@@ -1,12 +1,24 @@
 """A pipe loads rows from a source outside the warehouse into its tables."""
 
-from dataclasses import dataclass, field
+from dataclasses import astuple, dataclass, field
 from datetime import datetime
-from enum import StrEnum
+from typing import Annotated
 
-from clickhouse_byoc.contract.destinations import OPEN_PORT, Address
-from clickhouse_byoc.contract.pipes.postgres import PostgresSource
+from clickhouse_byoc.contract.metadata import Metadata
+from clickhouse_byoc.contract.names import MAX_SERVICE_NAME_LENGTH
+from clickhouse_byoc.contract.pipes.sources import KINDS, Source, SourceKind, SourceSection
 from clickhouse_byoc.contract.pipes.status import PipePhase, PipeStatus
+from clickhouse_byoc.contract.schemas.fields import SORTED_PAIRS, Conversion, Field, flag, stored
+from clickhouse_byoc.contract.schemas.parts import (
+    Schema,
+    fixed_rules,
+    integer,
+    record,
+    rule,
+    switch,
+    text,
+)
+from clickhouse_byoc.contract.schemas.records import schema_of
 
 MAX_PIPE_NAME_LENGTH = 40
 LOCAL_DATABASE = "_byoc_pipes"
@@ -15,143 +27,88 @@ COLLECTION_PREFIX = "_byoc_pipe_"
 SECRET_PREFIX = "pipe-"  # noqa: S105 - part of a name
 """A pipe sends its credentials to its source, so it must not be able to name other Secrets."""
 ERROR_TABLE_SUFFIX = "_clickpipes_error"
-BLOB_SCHEME = "az://"
-"""URL scheme of Azure Blob Storage. The container follows; the account is in the credentials."""
-
-
-class SourceKind(StrEnum):
-    BUCKET = "bucket"
-    KAFKA = "kafka"
-    POSTGRES = "postgres"
-
-
-class Credential(StrEnum):
-    """Keys in the Secret of a pipe."""
-
-    USERNAME = "username"
-    PASSWORD = "password"  # noqa: S105 - a key
-    ACCESS_KEY_ID = "access_key_id"
-    SECRET_ACCESS_KEY = "secret_access_key"  # noqa: S105 - a key
-    CONNECTION_STRING = "connection_string"
-    CERTIFICATE = "certificate"
-    PRIVATE_KEY = "private_key"
-    REGISTRY_USERNAME = "registry_username"
-    REGISTRY_PASSWORD = "registry_password"  # noqa: S105 - a key
-
-
-class BucketAuthentication(StrEnum):
-    NONE = "NONE"
-    KEYS = "IAM_USER"
-    ROLE = "IAM_ROLE"
-    CONNECTION_STRING = "CONNECTION_STRING"
-
-
-class KafkaAuthentication(StrEnum):
-    NONE = "NONE"
-    PLAIN = "PLAIN"
-    SCRAM_256 = "SCRAM-SHA-256"
-    SCRAM_512 = "SCRAM-SHA-512"
-    MUTUAL_TLS = "MUTUAL_TLS"
-
-
-@dataclass(frozen=True, kw_only=True)
-class BucketSource:
-    url: str
-    format: str
-    type: str = "s3"
-    compression: str = "auto"
-    delimiter: str = ""
-    continuous: bool = False
-    authentication: BucketAuthentication = BucketAuthentication.NONE
-    role_arn: str = ""
-
-    @property
-    def is_blob_storage(self) -> bool:
-        return self.url.startswith(BLOB_SCHEME)
-
-    @property
-    def addresses(self) -> tuple[Address, ...]:
-        """s3://, gs:// and az:// name a bucket, not a host."""
-        return (Address.parse(self.url, OPEN_PORT),)
-
-    @property
-    def credentials(self) -> tuple[Credential, ...]:
-        if self.authentication is BucketAuthentication.CONNECTION_STRING:
-            return (Credential.CONNECTION_STRING,)
-        keys = (Credential.ACCESS_KEY_ID, Credential.SECRET_ACCESS_KEY)
-        return keys if self.authentication is BucketAuthentication.KEYS else ()
-
-
-@dataclass(frozen=True, kw_only=True)
-class KafkaSource:
-    brokers: tuple[str, ...]
-    topics: tuple[str, ...]
-    format: str = "JSONEachRow"
-    type: str = "kafka"
-    consumer_group: str = ""
-    from_beginning: bool = True
-    authentication: KafkaAuthentication = KafkaAuthentication.NONE
-    tls: bool = True
-    ca_certificate: str = ""
-    registry_url: str = ""
-    registry_login: bool = False
-
-    @property
-    def addresses(self) -> tuple[Address, ...]:
-        return tuple(Address.parse(each) for each in (*self.brokers, self.registry_url) if each)
-
-    def group_of(self, pipe_uid: str) -> str:
-        return self.consumer_group or f"clickpipes-{pipe_uid}"
-
-    @property
-    def uses_sasl(self) -> bool:
-        return self.authentication not in (KafkaAuthentication.NONE, KafkaAuthentication.MUTUAL_TLS)
-
-    @property
-    def credentials(self) -> tuple[Credential, ...]:
-        mutual = self.authentication is KafkaAuthentication.MUTUAL_TLS
-        registry = (Credential.REGISTRY_USERNAME, Credential.REGISTRY_PASSWORD)
-        return (
-            *((Credential.USERNAME, Credential.PASSWORD) if self.uses_sasl else ()),
-            *((Credential.CERTIFICATE, Credential.PRIVATE_KEY) if mutual else ()),
-            *(registry if self.registry_login else ()),
-        )
-
-
-Source = BucketSource | KafkaSource | PostgresSource
-KINDS = {
-    BucketSource: SourceKind.BUCKET,
-    KafkaSource: SourceKind.KAFKA,
-    PostgresSource: SourceKind.POSTGRES,
+ENGINES = ("MergeTree", "ReplacingMergeTree", "SummingMergeTree", "Null")
+FORMAT_OPTION = "^(input_format|format_csv|format_tsv)_[a-z0-9_]+$"
+MAX_COLUMNS = 1000
+NAME: Schema = {"minLength": 1, "maxLength": 200}
+SETTING_RANGES = {
+    "streaming_max_insert_wait_ms": ("Longest wait for a batch of messages.", 500, 60_000),
+    "object_storage_concurrency": ("Files that a replica reads at once.", 1, 35),
+    "object_storage_polling_interval_ms": ("Longest wait between listings.", 100, 3_600_000),
+    "object_storage_max_insert_bytes": ("Most bytes in a batch of files.", 500 << 20, 10 << 30),
+    "object_storage_max_file_count": ("Most files in a batch.", 1, 10_000),
 }
+SETTINGS = record(
+    "Batches and polling.",
+    {
+        **{
+            name: integer(meaning, minimum=least, maximum=most, format="int64")
+            for name, (meaning, least, most) in SETTING_RANGES.items()
+        },
+        "kafka_read_committed": switch("Skip messages of open and aborted transactions."),
+    },
+)
 
 
 @dataclass(frozen=True, kw_only=True)
 class Column:
-    name: str
-    type: str
+    name: Annotated[str, Field("Its name.", **NAME)]
+    type: Annotated[str, Field("Its type.", maxLength=4000)]
 
 
+@stored(sections={"engine": record("Its engine, which is replicated.", {}, default={})})
 @dataclass(frozen=True, kw_only=True)
 class TableDefinition:
-    engine: str = "MergeTree"
-    version_column: str = ""
-    summed_columns: tuple[str, ...] = ()
-    sorting_key: tuple[str, ...] = ()
-    partition_by: str = ""
-    primary_key: str = ""
-    ttl: str = ""
+    engine: Annotated[
+        str, Field("Name of the engine.", key="engine.type", enum=[*ENGINES], defaulted=True)
+    ] = "MergeTree"
+    version_column: Annotated[
+        str, Field("Version column of ReplacingMergeTree.", key="engine.versionColumnId", **NAME)
+    ] = ""
+    summed_columns: Annotated[
+        tuple[str, ...],
+        Field(
+            "Columns that SummingMergeTree sums.",
+            key="engine.columnIds",
+            items=text("A column.", **NAME),
+            maxItems=MAX_COLUMNS,
+        ),
+    ] = ()
+    sorting_key: Annotated[
+        tuple[str, ...],
+        Field("Sorting key.", items=text("A column or expression.", maxLength=1000), maxItems=32),
+    ] = ()
+    partition_by: Annotated[str, Field("Partition key, as an SQL expression.", maxLength=1000)] = ""
+    primary_key: Annotated[str, Field("Primary key, as an SQL expression.", maxLength=1000)] = ""
+    ttl: Annotated[str, Field("TTL, as an SQL expression.", maxLength=1000)] = ""
 
 
+@stored(rules=fixed_rules("database", "table"))
 @dataclass(frozen=True, kw_only=True)
 class Destination:
-    database: str = "default"
-    table: str = ""
+    database: Annotated[str, Field("An existing database.", defaulted=True, **NAME)] = "default"
+    table: Annotated[str, Field("Name of the table.", minLength=1, maxLength=150)] = ""
     """The name is empty for PostgreSQL, whose source names the tables."""
-    managed: bool = True
-    """The controller creates the table."""
-    columns: tuple[Column, ...] = ()
-    definition: TableDefinition = field(default_factory=TableDefinition)
+    managed: Annotated[
+        bool,
+        Field(
+            "Create the table if it does not exist. It stays when the pipe is deleted.",
+            key="managedTable",
+            defaulted=True,
+        ),
+    ] = True
+    columns: Annotated[
+        tuple[Column, ...],
+        Field("Columns that the pipe fills.", items="One column.", maxItems=MAX_COLUMNS),
+    ] = ()
+    definition: Annotated[
+        TableDefinition,
+        Field(
+            "How a managed table is created. Change an existing one with ALTER TABLE.",
+            key="tableDefinition",
+            defaulted=True,
+        ),
+    ] = TableDefinition()
 
     @property
     def error_table(self) -> str:
@@ -159,26 +116,112 @@ class Destination:
 
 
 @dataclass(frozen=True, kw_only=True)
-class Pipe:
-    name: str
-    namespace: str
-    uid: str
-    service: str
-    source: Source
-    destination: Destination
-    created_at: datetime
-    generation: int = 1
-    display_name: str = ""
-    stop_wanted: bool = False
-    restart_token: str = ""
-    credentials_secret: str = ""
-    field_mappings: tuple[tuple[str, str], ...] = ()
+class FieldMapping:
+    source_field: Annotated[str, Field("Field of the source.", **NAME)]
+    destination_field: Annotated[str, Field("Column of the destination.", **NAME)]
+
+
+MAPPING_PAIRS = Conversion(tuple[FieldMapping, ...], lambda found: tuple(map(astuple, found)))
+API_FIELDS = {
+    "type": "object",
+    "description": "Fields that the control plane accepts and returns, without an effect.",
+    "x-kubernetes-preserve-unknown-fields": True,
+}
+
+
+@stored(
+    extra={"apiFields": API_FIELDS},
+    rules=[
+        *fixed_rules("service"),
+        rule(
+            "has(self.source.postgres) || (has(self.destination.table)"
+            " && has(self.destination.columns) && size(self.destination.columns) > 0)",
+            "destination needs a table and its columns",
+        ),
+    ],
+)
+@dataclass(frozen=True, kw_only=True)
+class PipeSpec:
+    service: Annotated[
+        str,
+        Field(
+            "Service whose replicas load the rows. It must be able to write.",
+            minLength=1,
+            maxLength=MAX_SERVICE_NAME_LENGTH,
+        ),
+    ]
+    display_name: Annotated[str, Field("Name for people.", maxLength=255)] = ""
+    stop_wanted: Annotated[
+        bool,
+        Field(
+            "Whether it reads.",
+            key="desired",
+            convert=flag(["Running", "Stopped"], true="Stopped"),
+            defaulted=True,
+        ),
+    ] = False
+    restart_token: Annotated[
+        str, Field("A new value starts a failed pipe again.", maxLength=64)
+    ] = ""
+    credentials_secret: Annotated[
+        str,
+        Field(
+            f"Secret with the credentials for the source. Its name starts with {SECRET_PREFIX}.",
+            pattern=f"^{SECRET_PREFIX}[-a-z0-9.]+$",
+            maxLength=253,
+        ),
+    ] = ""
+    source: Annotated[
+        Source,
+        Field(
+            "Where the rows come from.",
+            convert=Conversion(SourceSection, SourceSection.only_source),
+        ),
+    ]
+    destination: Annotated[
+        Destination, Field("Where the rows go. For PostgreSQL, only the database.", defaulted=True)
+    ] = Destination()
+    field_mappings: Annotated[
+        tuple[tuple[str, str], ...],
+        Field(
+            "Columns that are filled from a field of another name, such as _offset or _path.",
+            convert=MAPPING_PAIRS,
+            items="One column.",
+            maxItems=MAX_COLUMNS,
+        ),
+    ] = ()
     """Pairs of a field of the source and a column of the destination."""
-    settings: tuple[tuple[str, int], ...] = ()
-    format_options: tuple[tuple[str, str], ...] = ()
-    strict: bool = False
-    deleting: bool = False
-    finalizing: bool = False
+    settings: Annotated[tuple[tuple[str, int], ...], Field(**SETTINGS, convert=SORTED_PAIRS)] = ()
+    strict: Annotated[
+        bool,
+        Field(
+            "Also reject a record with NULL for a column that cannot hold it or with digits that"
+            " would be cut, and a file whose header lacks a column."
+        ),
+    ] = False
+    format_options: Annotated[
+        tuple[tuple[str, str], ...],
+        Field(
+            "Settings of the format, such as input_format_csv_skip_first_lines.",
+            convert=SORTED_PAIRS,
+            maxProperties=32,
+            additionalProperties={"type": "string", "maxLength": 200},
+            rules=[
+                rule(
+                    f"self.all(name, name.matches('{FORMAT_OPTION}'))",
+                    "names start with input_format_, format_csv_ or format_tsv_",
+                )
+            ],
+        ),
+    ] = ()
+
+
+SPEC = schema_of(PipeSpec, description="What to load, and into which service.")
+
+
+@dataclass(frozen=True, kw_only=True)
+class Pipe(PipeSpec, Metadata):
+    created_at: datetime
     status: PipeStatus = field(default_factory=PipeStatus)
 
     @property

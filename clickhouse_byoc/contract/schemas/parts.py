@@ -1,4 +1,4 @@
-"""Building blocks for the schemas of Warehouse, Service and Backup."""
+"""Building blocks for custom resource definitions, and for fields that no dataclass declares."""
 
 from collections.abc import Sequence
 from enum import StrEnum
@@ -7,6 +7,8 @@ from typing import Any
 from clickhouse_byoc.contract.names import GROUP, VERSION
 
 Schema = dict[str, Any]
+OBJECT_PATTERN = r"^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$"
+IMAGE_PATTERN = r"^[a-z0-9][a-zA-Z0-9._:@/-]*$"
 
 
 def text(description: str, **more: Any) -> Schema:
@@ -27,10 +29,6 @@ def values_of(words: type[StrEnum]) -> list[str]:
 
 def choice(description: str, values: Sequence[str], **more: Any) -> Schema:
     return text(description, enum=list(values), **more)
-
-
-def moment(description: str) -> Schema:
-    return text(description, format="date-time")
 
 
 def record(
@@ -57,21 +55,6 @@ def immutable_rule(what: str) -> Schema:
     return rule("self == oldSelf", f"{what} is fixed at creation")
 
 
-def listing(description: str, item: Schema, longest: int, **more: Any) -> Schema:
-    return {"type": "array", "description": description, "items": item, "maxItems": longest, **more}
-
-
-def named_list(description: str, item: Schema, *, key: str, longest: int) -> Schema:
-    return {
-        "type": "array",
-        "description": description,
-        "items": item,
-        "maxItems": longest,
-        "x-kubernetes-list-type": "map",
-        "x-kubernetes-list-map-keys": [key],
-    }
-
-
 def short_name_rule(kind: str, longest: int) -> Schema:
     """Pod and StatefulSet names contain it, and Kubernetes limits those to 63 characters."""
     return rule(
@@ -80,27 +63,6 @@ def short_name_rule(kind: str, longest: int) -> Schema:
         f"the name of a {kind} must have 1 to {longest} lowercase letters, digits and hyphens,"
         " and start with a letter",
     )
-
-
-CONDITIONS = named_list(
-    "Current conditions of the object.",
-    record(
-        "One condition.",
-        {
-            "type": text("Type of the condition.", maxLength=64),
-            "status": choice("Whether the condition holds.", ["True", "False", "Unknown"]),
-            "reason": text("Reason for the status.", maxLength=128),
-            "message": text("Human-readable details.", maxLength=2048),
-            "observedGeneration": integer(
-                "Generation of the spec that the condition describes.", minimum=0
-            ),
-            "lastTransitionTime": moment("Time at which the status last changed."),
-        },
-        required=["type", "status", "reason", "lastTransitionTime"],
-    ),
-    key="type",
-    longest=16,
-)
 
 
 def column(name: str, path: str, kind: str = "string", *, wide: bool = False) -> Schema:
@@ -118,9 +80,20 @@ def crd(
     kind: str,
     plural: str,
     short_name: str,
-    root: Schema,
+    description: str,
+    spec: Schema,
+    status: Schema | None,
+    rules: Sequence[Schema] = (),
     columns: Sequence[Schema],
 ) -> Schema:
+    properties: dict[str, Schema] = {
+        "apiVersion": {"type": "string"},
+        "kind": {"type": "string"},
+        "metadata": {"type": "object"},
+        "spec": spec,
+        **({"status": status} if status else {}),
+    }
+    root = record(description, properties, required=["spec"], rules=rules)
     return {
         "apiVersion": "apiextensions.k8s.io/v1",
         "kind": "CustomResourceDefinition",
@@ -151,3 +124,15 @@ def crd(
             ],
         },
     }
+
+
+def fixed_rules(*fields: str) -> list[Schema]:
+    """Makes fields immutable, even optional ones, whose own rules miss being added or removed."""
+    return [
+        rule(
+            f"has(self.{name}) ? has(oldSelf.{name}) && self.{name} == oldSelf.{name}"
+            f" : !has(oldSelf.{name})",
+            f"{name} is fixed at creation",
+        )
+        for name in fields
+    ]

@@ -9,6 +9,7 @@ from typing import Any
 
 from clickhouse_byoc.contract.model import Service
 from clickhouse_byoc.contract.objects import service_from
+from clickhouse_byoc.contract.service_status import ServiceStatus, service_status_of
 from clickhouse_byoc.controller.cluster import Key
 from clickhouse_byoc.warehouses.manifests.service import TLS_PORTS
 
@@ -46,17 +47,13 @@ class Target:
 
 def target_from(document: Mapping[str, Any]) -> Target:
     service = service_from(document)
-    status: Mapping[str, Any] = document.get("status") or {}
-    idle: Mapping[str, Any] = status.get("idle") or {}
-    addresses = tuple(
-        replica["address"]
-        for replica in status.get("replicas") or ()
-        if replica.get("serving") and replica.get("phase") == "Serving" and replica.get("address")
-    )
+    status = service_status_of(document)
+    serving = (each for each in status.replicas if each.serving and each.phase == "Serving")
+    addresses = tuple(each.address for each in serving if each.address)
     return Target(
         key=Key(service.namespace, service.name),
-        state=state_of(service, bool(idle.get("sleep")), addresses),
-        sleep=idle.get("sleep", ""),
+        state=state_of(service, bool(status.idle.sleep), addresses),
+        sleep=status.idle.sleep,
         port=service.activator_port,
         hosts=frozenset(tls_names(service, status)),
         mysql=service.mysql,
@@ -73,12 +70,12 @@ def state_of(service: Service, sleeps: bool, addresses: tuple[str, ...]) -> Stat
     return State.SERVING if addresses else State.WAKING
 
 
-def tls_names(service: Service, status: Mapping[str, Any]) -> set[str]:
+def tls_names(service: Service, status: ServiceStatus) -> set[str]:
     """Returns the host names for TLS clients. There are none if the replicas have no TLS, because
     such clients could never be served."""
-    spoken = [each for each in status.get("endpoints") or () if each["name"] in TLS_PORTS]
+    spoken = [each.host for each in status.endpoints if each.name in TLS_PORTS]
     own = service.tls.hosts if service.tls else ()
-    return names([each["host"] for each in spoken] + (list(own) if spoken else []))
+    return names(spoken + (list(own) if spoken else []))
 
 
 def names(hosts: Iterable[str]) -> set[str]:

@@ -17,6 +17,8 @@ from clickhouse_byoc.common.prometheus import MetricsError
 from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.contract.limits import UNIT_GIB
 from clickhouse_byoc.contract.scaling import Mode
+from clickhouse_byoc.contract.scaling_state import By
+from clickhouse_byoc.contract.schemas.records import write
 from clickhouse_byoc.contract.unreadable import parse_readable
 from clickhouse_byoc.controller.autoscaler.crashes import crashes_by_service
 from clickhouse_byoc.controller.autoscaler.decision import (
@@ -32,9 +34,9 @@ from clickhouse_byoc.controller.autoscaler.service_size import ServiceSizing, si
 from clickhouse_byoc.controller.autoscaler.status import (
     describe_decision,
     describe_skipped,
-    hourly_status,
     needs_update,
     recommendation_status,
+    with_hourly_peaks,
 )
 from clickhouse_byoc.controller.cluster import Key
 from clickhouse_byoc.controller.kubernetes.client import (
@@ -45,11 +47,10 @@ from clickhouse_byoc.controller.kubernetes.client import (
 )
 from clickhouse_byoc.controller.kubernetes.events import event_document
 from clickhouse_byoc.scaling import horizontal, vertical
-from clickhouse_byoc.scaling.precedence import By, TargetChange
+from clickhouse_byoc.scaling.precedence import TargetChange
 from clickhouse_byoc.scaling.slow_changes import RECENT, is_slow
 from clickhouse_byoc.warehouses.lifecycle.data_status import outlook_for
-from clickhouse_byoc.warehouses.lifecycle.scaling_state import SCALED, memory_status, scaled_mark
-from clickhouse_byoc.warehouses.lifecycle.status import would_change
+from clickhouse_byoc.warehouses.lifecycle.scaling_state import SCALED, scaled_mark
 
 EVENTS: Mapping[By, str] = {
     By.BOUNDS: "SizeInBounds",
@@ -109,7 +110,7 @@ class Autoscaler:
             warehouse = warehouses.get(subject.service.warehouse)
             self.evaluate_service(subject, warehouse, known, crashed.get(subject.service.name), now)
         for subject in subjects:
-            if not subject.needs_evaluation and subject.reported.status.get("recommendation"):
+            if not subject.needs_evaluation and subject.reported.status.recommendation:
                 self.forget(subject)
         self.instruments.record_tick(len(concerned), time.perf_counter() - started_s, now)
 
@@ -235,15 +236,13 @@ class Autoscaler:
 
     def remember(self, subject: ServiceSizing, ruling: SizingDecision, now: datetime) -> None:
         before = subject.reported.status
-        told = before.get("recommendation") or {}
-        after = recommendation_status(subject, ruling, now)
-        memory = memory_status(ruling.memory)
-        kept = dict(before.get("scaling") or {}) | {"checkedAt": memory["checkedAt"]}
-        if not needs_update(told, after, now) and not would_change(kept, memory):
+        after, memory = recommendation_status(subject, ruling, now), write(ruling.memory)
+        kept = write(replace(before.scaling, checked_at=ruling.memory.checked_at))
+        if not needs_update(before.recommendation, after, now) and kept == memory:
             return
         service = subject.service
-        told_now = after | hourly_status(self.hourly_peaks(subject.key, now))
-        status = {"recommendation": told_now, "scaling": memory}
+        after = with_hourly_peaks(after, self.hourly_peaks(subject.key, now))
+        status = {"recommendation": write(after), "scaling": memory}
         self.kube.patch_status(SERVICE, service.namespace, service.name, status)
         if (skipped := ruling.memory.skipped) and skipped != subject.memory.skipped:
             message = describe_skipped(skipped)

@@ -13,22 +13,17 @@ import structlog
 
 from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.contract.model import Service, Warehouse, server_image
+from clickhouse_byoc.contract.schemas.records import write
+from clickhouse_byoc.contract.warehouse_data import DataSize, SeedObstacle, Transfer, WarehouseData
 from clickhouse_byoc.controller.cluster import Cluster, Key, Peer
 from clickhouse_byoc.controller.databases import Databases
 from clickhouse_byoc.controller.parallel_queries import MapFunction, map_sequentially
 from clickhouse_byoc.controller.reconcile.copy_meter import source_contents
-from clickhouse_byoc.scaling.estimates import (
-    DataSize,
-    Method,
-    Transfer,
-    WarehouseData,
-    with_size,
-    with_transfer,
-)
+from clickhouse_byoc.scaling.estimates import Method, with_size, with_transfer
 from clickhouse_byoc.scaling.replicas import ReplicaSeen
 from clickhouse_byoc.scaling.seeds import SeedPhase
 from clickhouse_byoc.seeding.sources import Candidate, plan_seed
-from clickhouse_byoc.warehouses.lifecycle.data_status import data_from, data_status, shares_data
+from clickhouse_byoc.warehouses.lifecycle.data_status import shares_data
 from clickhouse_byoc.warehouses.lifecycle.status import Reported, would_change
 
 EVERY = timedelta(seconds=60)
@@ -62,14 +57,14 @@ class DataSurvey:
         found = self.cluster.warehouse(Key(self.namespace, services[0].warehouse))
         if found is None or found[0].deleting or found[0].recovering:
             return
-        warehouse, status = found[0], found[1].status
+        warehouse, reported = found
         reports = [
             each
             for one in services
             if (each := self.cluster.service(Key(self.namespace, one.name)))
         ]
         peers = self.cluster.peers(services)
-        data, size = data_from(status), self.measure(warehouse, peers)
+        data, size = reported.status.data, self.measure(warehouse, peers)
         if size is not None and data is not None:
             # Data that arrived within the last minute was not part of a transfer.
             had = DataSize(
@@ -82,8 +77,10 @@ class DataSurvey:
             data = WarehouseData(size=size, timed_until=self.clock())
         if data is None:
             return
-        section = {"data": data_status(data, self.seed_obstacles(warehouse, reports, peers))}
-        if would_change(status, section):
+        obstacles = sorted(self.seed_obstacles(warehouse, reports, peers).items())
+        seeding = tuple(SeedObstacle(image=image, obstacle=why) for image, why in obstacles)
+        section = {"data": write(replace(data, seeding=seeding))}
+        if would_change(reported.document, section):
             self.cluster.report(warehouse, section)
 
     def measure(self, warehouse: Warehouse, peers: Sequence[Peer]) -> DataSize | None:
@@ -114,13 +111,13 @@ class DataSurvey:
             Candidate(
                 rid="",
                 read_only=False,
-                image=running.get(service.name) or reported.status.get("image", ""),
+                image=running.get(service.name) or reported.status.image,
                 version=version,
                 in_sync=True,
             )
             for service, reported in reports
             if not service.read_only
-            for version in (reported.status.get("version") or "").split(", ")
+            for version in reported.status.version.split(", ")
         ]
         seeded, obstacles = replace(warehouse, seeding=True), {}
         for image in {server_image(deployment, warehouse, service) for service, _ in reports}:

@@ -5,10 +5,12 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 
+from clickhouse_byoc.contract.recommendation import Delay
 from clickhouse_byoc.contract.scaling import Policy
+from clickhouse_byoc.contract.scaling_state import By, Memory
 from clickhouse_byoc.controller.autoscaler.service_size import ServiceSizing
 from clickhouse_byoc.scaling import horizontal, slow_changes, vertical
-from clickhouse_byoc.scaling.precedence import By, Memory, TargetChange, follow_schedule, notice
+from clickhouse_byoc.scaling.precedence import TargetChange, follow_schedule, notice
 from clickhouse_byoc.scaling.sizing import MemorySpread, WindowSummary
 
 EMPTY_WINDOW = WindowSummary(
@@ -52,7 +54,7 @@ class SizingDecision:
     vertical: vertical.Decision | None = None
     horizontal: horizontal.Decision | None = None
     window: WindowSummary | None = None
-    delay: slow_changes.Delay | None = None
+    delay: Delay | None = None
 
 
 def decide_size(

@@ -10,17 +10,18 @@ from typing import Any
 from clickhouse_byoc.contract.model import Service
 from clickhouse_byoc.contract.objects import service_from
 from clickhouse_byoc.contract.scaling import Mode
+from clickhouse_byoc.contract.scaling_state import Memory
+from clickhouse_byoc.contract.schemas.records import read
+from clickhouse_byoc.contract.service_status import Phase, ReplicaStatus, State
 from clickhouse_byoc.controller.clickhouse.activity import is_in_flight
 from clickhouse_byoc.controller.cluster import Key
-from clickhouse_byoc.scaling.precedence import Memory, Present
-from clickhouse_byoc.scaling.steps import State
+from clickhouse_byoc.scaling.precedence import Present
 from clickhouse_byoc.scaling.vertical import Failure
-from clickhouse_byoc.warehouses.lifecycle.phases import Phase
 from clickhouse_byoc.warehouses.lifecycle.scaling_settings import (
     ScalingSettings,
     scaling_settings_from,
 )
-from clickhouse_byoc.warehouses.lifecycle.scaling_state import Mark, mark_from, memory_from
+from clickhouse_byoc.warehouses.lifecycle.scaling_state import Mark, mark_from
 from clickhouse_byoc.warehouses.lifecycle.status import Reported, reported_from
 
 RUNNING = (Phase.RUNNING, Phase.SCALING, Phase.DEGRADED)
@@ -90,22 +91,21 @@ class ServiceSizing:
     @property
     def actual_units(self) -> int:
         """Returns the size of the largest serving replica, or the target if none is serving."""
-        serving = [each for each in self.replicas if each.get("serving")]
-        sizes = [int(each["size"].partition("u")[0]) for each in serving if each.get("size")]
+        sizes = [each.units for each in self.replicas if each.serving and each.units]
         return max(sizes, default=self.service.size.units)
 
     @property
     def joining_replicas(self) -> frozenset[str]:
         """Returns replicas that have never served. Their resource use is not load."""
         return frozenset(
-            each["rid"]
+            each.rid
             for each in self.replicas
-            if not each.get("serving") and each.get("phase") not in ("Draining", "Removing")
+            if not each.serving and each.phase not in ("Draining", "Removing")
         )
 
     @property
-    def replicas(self) -> list[Mapping[str, Any]]:
-        return list(self.reported.status.get("replicas") or ())
+    def replicas(self) -> tuple[ReplicaStatus, ...]:
+        return self.reported.status.replicas
 
     @property
     def present(self) -> Present:
@@ -135,6 +135,6 @@ def sizing_from(document: Mapping[str, Any], max_mode: Mode) -> ServiceSizing:
         service=service,
         reported=reported_from(status),
         settings=scaling_settings_from(service, max_mode),
-        memory=memory_from(status),
+        memory=read(Memory, status.get("scaling")),
         mark=mark_from(document["metadata"].get("annotations") or {}),
     )

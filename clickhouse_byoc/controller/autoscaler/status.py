@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from dataclasses import replace
 from datetime import datetime, timedelta
-from typing import Any
 
-from clickhouse_byoc.contract.model import Size
-from clickhouse_byoc.contract.moments import moment_from, moment_text
+from clickhouse_byoc.contract.recommendation import LoadFigures, SizeRecommendation
+from clickhouse_byoc.contract.scaling_state import SkippedRule
+from clickhouse_byoc.contract.service_spec import Size
 from clickhouse_byoc.controller.autoscaler.decision import (
     SCHEDULE_BEGAN,
     SCHEDULE_ENDED,
@@ -15,14 +16,11 @@ from clickhouse_byoc.controller.autoscaler.decision import (
 )
 from clickhouse_byoc.controller.autoscaler.service_size import ServiceSizing
 from clickhouse_byoc.scaling import horizontal, vertical
-from clickhouse_byoc.scaling.precedence import SkippedRule
 from clickhouse_byoc.scaling.sizing import Driver
-from clickhouse_byoc.scaling.slow_changes import Delay
 
 FIGURES_MAX_AGE = timedelta(minutes=15)
 """Figures change every minute, but the object is not updated for them more often than this."""
 MIB = 1024**2
-VOLATILE = ("at", "figures", "hourlyCpuMillicores", "hourlyMemoryMib")
 
 V, H = vertical.Reason, horizontal.Reason
 SENTENCES: Mapping[str, str] = {
@@ -73,58 +71,50 @@ def describe_decision(ruling: SizingDecision) -> str:
 
 def recommendation_status(
     subject: ServiceSizing, ruling: SizingDecision, now: datetime
-) -> dict[str, Any]:
-    return {
-        "units": ruling.units,
-        "replicas": ruling.replicas if subject.settings.horizontal else None,
-        "reason": ruling.reason,
-        "message": describe_decision(ruling),
-        "mode": subject.settings.mode.value,
-        "advisoryUnits": ruling.advisory_units,
-        "at": moment_text(now),
-        "figures": figures(ruling),
-    }
+) -> SizeRecommendation:
+    return SizeRecommendation(
+        units=ruling.units,
+        replicas=ruling.replicas if subject.settings.horizontal else None,
+        reason=ruling.reason,
+        message=describe_decision(ruling),
+        mode=subject.settings.mode,
+        advisory_units=ruling.advisory_units,
+        at=now,
+        figures=figures(ruling),
+    )
 
 
-def hourly_status(hourly: Sequence[tuple[int, int]]) -> dict[str, Any]:
-    """Returns the hourly peaks for the status. It is only called when a status is written, which is
-    rare."""
-    return {
-        "hourlyCpuMillicores": [cpu for cpu, _ in hourly] or None,
-        "hourlyMemoryMib": [memory for _, memory in hourly] or None,
-    }
+def with_hourly_peaks(
+    recommendation: SizeRecommendation, hourly: Sequence[tuple[int, int]]
+) -> SizeRecommendation:
+    return replace(
+        recommendation,
+        hourly_cpu_millicores=tuple(cpu for cpu, _ in hourly),
+        hourly_memory_mib=tuple(memory for _, memory in hourly),
+    )
 
 
-def figures(ruling: SizingDecision) -> dict[str, Any] | None:
+def figures(ruling: SizingDecision) -> LoadFigures | None:
     window = ruling.window
     if window is None:
         return None
     made = ruling.vertical.recommendation if ruling.vertical else None
     used = ruling.horizontal.utilisation if ruling.horizontal else None
     out_of_memory = max(window.pod_oom_bytes, window.query_oom_bytes)
-    return {
-        "cpuPeakMillicores": window.cpu_peak_millicores,
-        "memoryPeakMib": window.resident_peak_bytes // MIB,
-        "queryPeakMib": window.query_peak_bytes // MIB,
-        "outOfMemoryMib": out_of_memory // MIB or None,
-        "samples": window.samples,
-        "expectedSamples": window.expected_samples,
-        "windowMinutes": window.minutes,
-        "cpuUnits": made.cpu_units if made else None,
-        "memoryUnits": made.memory_units if made else None,
-        "driver": made.driver.value if made else None,
-        "utilisationPercent": None if used is None else int(used * 100),
-        "delay": delay_figures(ruling.delay) if ruling.delay else None,
-    }
-
-
-def delay_figures(delay: Delay) -> dict[str, Any]:
-    return {
-        "changeSeconds": int(delay.takes.total_seconds()),
-        "lastedSeconds": int(delay.lasted.total_seconds()),
-        "neededSeconds": int(delay.needed.total_seconds()),
-        "crashes": delay.crashes,
-    }
+    return LoadFigures(
+        cpu_peak_millicores=window.cpu_peak_millicores,
+        memory_peak_mib=window.resident_peak_bytes // MIB,
+        query_peak_mib=window.query_peak_bytes // MIB,
+        out_of_memory_mib=out_of_memory // MIB,
+        samples=window.samples,
+        expected_samples=window.expected_samples,
+        window_minutes=window.minutes,
+        cpu_units=made.cpu_units if made else None,
+        memory_units=made.memory_units if made else None,
+        driver=made.driver if made else None,
+        utilisation_percent=None if used is None else int(used * 100),
+        delay=ruling.delay,
+    )
 
 
 def describe_skipped(rule: SkippedRule) -> str:
@@ -135,17 +125,11 @@ def describe_skipped(rule: SkippedRule) -> str:
     )
 
 
-def needs_update(before: Mapping[str, Any], after: Mapping[str, Any], now: datetime) -> bool:
+def needs_update(
+    before: SizeRecommendation | None, after: SizeRecommendation, now: datetime
+) -> bool:
     """Returns whether to write the status: the recommendation has changed, or the figures are
     outdated."""
-    if not before or stable_fields(before) != stable_fields(after):
+    if before is None or before.at is None or now - before.at >= FIGURES_MAX_AGE:
         return True
-    return now - moment_from(before["at"]) >= FIGURES_MAX_AGE
-
-
-def stable_fields(recommendation: Mapping[str, Any]) -> dict[str, Any]:
-    return {
-        name: value
-        for name, value in recommendation.items()
-        if name not in VOLATILE and value is not None
-    }
+    return with_hourly_peaks(replace(before, at=after.at, figures=after.figures), ()) != after

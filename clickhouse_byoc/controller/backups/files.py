@@ -4,7 +4,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 
 from clickhouse_byoc.clouds.object_store import ObjectStore, StoreError
-from clickhouse_byoc.contract.backup import Place
+from clickhouse_byoc.contract.backup_plan import Place
 from clickhouse_byoc.sql.definition import Definition
 from clickhouse_byoc.warehouses.backups.completeness import describe_unapplied, unmutated_tables
 from clickhouse_byoc.warehouses.backups.manifest import (

@@ -7,7 +7,8 @@ from typing import Protocol
 
 from clickhouse_byoc.clouds.object_store import ObjectStore
 from clickhouse_byoc.common.cluster_error import ClusterError
-from clickhouse_byoc.contract.backup import Backup, Place, TableFigures
+from clickhouse_byoc.contract.backup import Backup, TableFigures
+from clickhouse_byoc.contract.backup_plan import Place
 from clickhouse_byoc.contract.model import Warehouse
 from clickhouse_byoc.contract.restore import Restore
 from clickhouse_byoc.controller.backups.metrics import BackupMetrics

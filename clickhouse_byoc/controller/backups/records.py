@@ -5,7 +5,8 @@ from dataclasses import dataclass
 
 import structlog
 
-from clickhouse_byoc.contract.backup import Backup, BackupReason, Place
+from clickhouse_byoc.contract.backup import Backup, BackupReason
+from clickhouse_byoc.contract.backup_plan import Place
 from clickhouse_byoc.controller.backups.interfaces import BackupTools, keys_of
 from clickhouse_byoc.controller.cluster import Cluster, Key
 from clickhouse_byoc.warehouses.backups.bucket_record import (

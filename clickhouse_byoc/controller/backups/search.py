@@ -10,7 +10,7 @@ from functools import partial
 import structlog
 
 from clickhouse_byoc.common.cluster_error import ClusterError
-from clickhouse_byoc.contract.backup import Place
+from clickhouse_byoc.contract.backup_plan import Place
 from clickhouse_byoc.contract.separation import SHARED_PREFIX
 from clickhouse_byoc.controller.backups.interfaces import keys_of
 from clickhouse_byoc.controller.backups.records import BackupRecords

@@ -9,6 +9,7 @@ from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.contract.model import Warehouse
 from clickhouse_byoc.contract.names import WAKE
 from clickhouse_byoc.contract.restore import RestoreFrom
+from clickhouse_byoc.contract.schemas.records import write
 from clickhouse_byoc.contract.table_restore import (
     STATUS_KEY,
     Step,
@@ -16,7 +17,6 @@ from clickhouse_byoc.contract.table_restore import (
     current_table_restore,
     recorded_tables,
     requested_tables,
-    table_restore_status,
 )
 from clickhouse_byoc.controller.backups.files import BackupFiles
 from clickhouse_byoc.controller.backups.interfaces import BackupTools, RefusedError, keys_of
@@ -80,7 +80,7 @@ class TableRestores:
         if after.ended:
             after = replace(after, finished_at=self.clock())
         if after != recorded_tables(document):
-            self.cluster.report(warehouse, {STATUS_KEY: table_restore_status(after)})
+            self.cluster.report(warehouse, {STATUS_KEY: write(after)})
         if after.ended:  # more people can read events than warehouses, so no table is named
             failed = after.step is Step.FAILED
             reason = "TableRestoreFailed" if failed else "TablesRestored"

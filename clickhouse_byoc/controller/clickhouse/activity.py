@@ -5,14 +5,13 @@ from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 
 from clickhouse_byoc.contract.model import Service, Warehouse
+from clickhouse_byoc.contract.service_status import IdleMemory, Phase, State
 from clickhouse_byoc.controller.clickhouse.sql_client import Sql
 from clickhouse_byoc.controller.cluster import Login, Peer
 from clickhouse_byoc.controller.databases import Databases, ReplicaActivity
 from clickhouse_byoc.scaling.idling import Activity, Awake, idle_timeout, stays_awake
 from clickhouse_byoc.scaling.replicas import PodPhase, ReplicaSeen
-from clickhouse_byoc.scaling.steps import Operation, State
-from clickhouse_byoc.warehouses.lifecycle.idle_state import IdleMemory
-from clickhouse_byoc.warehouses.lifecycle.phases import Phase
+from clickhouse_byoc.scaling.steps import Operation
 from clickhouse_byoc.warehouses.lifecycle.sleep_steps import Rest
 from clickhouse_byoc.warehouses.lifecycle.status import Reported
 from clickhouse_byoc.warehouses.server import idle_statements
@@ -45,7 +44,7 @@ class IdleChecker:
         primary_serves: bool,
     ) -> Rest:
         service, reported = self.service, self.reported
-        since = reported.since or self.now
+        since = reported.status.since or self.now
         waking = reported.phase is Phase.WAKING
         awake, untouched = self.reason(memory, replicas, addresses)
         return Rest(
@@ -129,7 +128,7 @@ class IdleChecker:
     ) -> Activity:
         """Adds the activity of the replicas. Starting or waking a service counts like a query."""
         ages = [one.quiet_for for one in known if one.quiet_for is not None]
-        runs_since = self.reported.since if self.reported.phase is Phase.RUNNING else None
+        runs_since = self.reported.status.since if self.reported.phase is Phase.RUNNING else None
         moments = (self.now - min(ages, default=self.window), runs_since, called_at)
         return replace(
             own,

@@ -5,7 +5,8 @@ from contextlib import contextmanager, suppress
 from datetime import timedelta
 
 from clickhouse_byoc.common.cluster_error import ClusterError
-from clickhouse_byoc.contract.backup import Backup, Place, TableFigures
+from clickhouse_byoc.contract.backup import Backup, TableFigures
+from clickhouse_byoc.contract.backup_plan import Place
 from clickhouse_byoc.contract.restore import Restore, RestoreStage
 from clickhouse_byoc.controller.backups.interfaces import RefusedError
 from clickhouse_byoc.controller.clickhouse.sql_client import RejectedError, Row, Sql, SqlError

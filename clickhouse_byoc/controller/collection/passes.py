@@ -17,11 +17,11 @@ from clickhouse_byoc.contract.model import Deployment, Warehouse
 from clickhouse_byoc.contract.moments import moment_from
 from clickhouse_byoc.contract.names import APP_LABEL, COLLECT, WAREHOUSE_LABEL
 from clickhouse_byoc.contract.objects import warehouse_from
+from clickhouse_byoc.contract.schemas.records import write
 from clickhouse_byoc.contract.storage import (
     Garbage,
     StorageStatus,
     recorded_storage,
-    storage_document,
 )
 from clickhouse_byoc.controller.cluster import Cluster, Key
 from clickhouse_byoc.controller.collection.observation import (
@@ -95,7 +95,7 @@ class Passes:
         warehouse = warehouse_from(fresh)
         plan, pods = self.plan(warehouse, fresh)
         if not is_recorded(plan, fresh):
-            self.cluster.report(warehouse, {"collector": storage_document(plan.status)})
+            self.cluster.report(warehouse, {"collector": write(plan.status)})
             self.announce(warehouse, recorded_storage(fresh), plan.status)
         self.replace_pods(pods, [collector_pod(deployment, warehouse, o) for o in plan.orders])
         return plan.status.current is not None
@@ -162,7 +162,7 @@ class Passes:
 
 
 def is_recorded(plan: Plan, document: Document) -> bool:
-    return storage_document(plan.status) == storage_document(recorded_storage(document))
+    return write(plan.status) == write(recorded_storage(document))
 
 
 def request_of(document: Document) -> str:
@@ -170,7 +170,7 @@ def request_of(document: Document) -> str:
 
 
 def is_asked(document: Document) -> bool:
-    answered = ((document.get("status") or {}).get("collector") or {}).get("request", "")
+    answered = recorded_storage(document).request
     return request_of(document) not in ("", answered)
 
 

@@ -56,8 +56,8 @@ class LateMutations:
         """Returns the addresses of the replicas, including those without clients, whose queue may
         wait behind a mutation."""
         found = filter(None, (self.cluster.service(Key(self.namespace, s.name)) for s in services))
-        replicas = (one for _, reported in found for one in reported.status.get("replicas") or ())
-        return [one["address"] for one in replicas if one["phase"] in ANSWERING]
+        replicas = (one for _, reported in found for one in reported.status.replicas)
+        return [one.address for one in replicas if one.phase in ANSWERING]
 
 
 def unfinished_mutations(sql: Sql, login: Login, addresses: Sequence[str]) -> list[Unfinished]:

@@ -9,8 +9,9 @@ from datetime import datetime, timedelta
 from functools import partial
 
 from clickhouse_byoc.common.redaction import redacted
-from clickhouse_byoc.contract.loss import MAX_NOTES, Loss, LostPart, loss_status
+from clickhouse_byoc.contract.loss import MAX_NOTES, Loss, LostPart
 from clickhouse_byoc.contract.model import Warehouse
+from clickhouse_byoc.contract.schemas.records import write
 from clickhouse_byoc.controller.clickhouse.sql_client import RejectedError, Sql, SqlError
 from clickhouse_byoc.controller.cluster import Cluster, Key, Login
 from clickhouse_byoc.controller.health.rounds import Checks
@@ -117,7 +118,7 @@ class LossSurvey:
         before, after = warehouse.loss, replace(warehouse, loss=loss)
         if loss == before:
             return after
-        self.cluster.report(warehouse, {"loss": loss_status(loss)})
+        self.cluster.report(warehouse, {"loss": write(loss)})
         if loss.acknowledged_at != before.acknowledged_at:
             self.cluster.announce(warehouse, "LossAcknowledged", f"Loss {before.id} was accepted")
         elif loss.id not in ("", before.id):

@@ -6,12 +6,13 @@ from datetime import datetime, timedelta
 from functools import partial
 
 from clickhouse_byoc.contract.model import Service, Warehouse
+from clickhouse_byoc.contract.schemas.records import write
+from clickhouse_byoc.contract.service_status import Phase, WriteFailureStatus
 from clickhouse_byoc.controller.clickhouse.sql_client import RejectedError, Sql, SqlError
 from clickhouse_byoc.controller.cluster import Cluster, Key, Login, Peer
 from clickhouse_byoc.controller.health.rounds import Checks
 from clickhouse_byoc.scaling.replicas import PodPhase
-from clickhouse_byoc.warehouses.lifecycle.phases import Phase
-from clickhouse_byoc.warehouses.lifecycle.status import Reported, would_change
+from clickhouse_byoc.warehouses.lifecycle.status import Reported
 from clickhouse_byoc.warehouses.server import write_check
 from clickhouse_byoc.warehouses.server.write_check import Cause, WriteFailure
 from clickhouse_byoc.warehouses.server.zone_safety import quorum_of
@@ -65,19 +66,19 @@ class WriteChecks:
         self.last[service.uid] = LastCheck(at=now, failures=failures)
         if 0 < failures < MIN_FAILURES:
             return
-        section = failure and {
-            "reason": failure.cause.value,
-            "message": write_check.describe_failure(failure, warehouse, service),
-        }
-        if would_change(reported.status, {"writeFailure": section}):
-            self.cluster.report(service, {"writeFailure": section})
+        status = None
+        if failure:
+            message = write_check.describe_failure(failure, warehouse, service)
+            status = WriteFailureStatus(reason=failure.cause, message=message)
+        if status != reported.status.write_failure:
+            self.cluster.report(service, {"writeFailure": write(status) if status else None})
 
     def lacks_quorum(self, service: Service, reported: Reported) -> bool:
         """Returns whether too few replicas run for zone-safe inserts. A service that is starting is
         excused, because its first replica serves before the second one runs."""
         if not service.zone_safe_inserts or reported.phase is Phase.CREATING:
             return False
-        since = reported.since
+        since = reported.status.since
         if reported.phase is Phase.WAKING and since and self.clock() - since < WAKE_GRACE:
             return False
         siblings = self.cluster.services_of(Key(self.namespace, service.warehouse))

@@ -6,8 +6,6 @@ from collections.abc import Callable, Sequence
 from contextlib import suppress
 from datetime import datetime, timedelta
 
-from clickhouse_byoc.access.policy import AccessPolicy, policy_from
-from clickhouse_byoc.access.request import AccessRequest, Event, State, request_from, status_of
 from clickhouse_byoc.access.session import (
     PASSWORD,
     REQUEST_UID,
@@ -27,6 +25,14 @@ from clickhouse_byoc.access.tailnet_path import (
     destination_of,
     path_policies,
 )
+from clickhouse_byoc.contract.access_policy import POLICY_NAME, AccessPolicy, policy_from
+from clickhouse_byoc.contract.access_request import (
+    AccessRequest,
+    Event,
+    State,
+    request_from,
+    status_of,
+)
 from clickhouse_byoc.contract.access_scopes import roles
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.names import (
@@ -35,7 +41,6 @@ from clickhouse_byoc.contract.names import (
     TAILSCALE_NAMESPACE,
     WAREHOUSE_LABEL,
 )
-from clickhouse_byoc.contract.schemas.access import POLICY_NAME
 from clickhouse_byoc.controller.access_interfaces import Session
 from clickhouse_byoc.controller.cluster import Login
 from clickhouse_byoc.controller.kubernetes.client import (

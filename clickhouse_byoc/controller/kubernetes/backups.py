@@ -18,6 +18,7 @@ from clickhouse_byoc.contract.model import Deployment, Warehouse
 from clickhouse_byoc.contract.names import FINALIZER, WAKE
 from clickhouse_byoc.contract.objects import warehouse_from
 from clickhouse_byoc.contract.restore import RestorePhase
+from clickhouse_byoc.contract.service_status import BACKUP_CALL
 from clickhouse_byoc.contract.table_restore import current_table_restore
 from clickhouse_byoc.contract.unreadable import parse_readable
 from clickhouse_byoc.controller.backups.interfaces import RefusedError
@@ -47,7 +48,6 @@ from clickhouse_byoc.warehouses.backups.isolation_record import (
     secret_name,
 )
 from clickhouse_byoc.warehouses.backups.storage import places
-from clickhouse_byoc.warehouses.lifecycle.idle_state import BACKUP_CALL
 from clickhouse_byoc.warehouses.lifecycle.status import would_change
 
 ACTIVE_RESTORE_PHASES = (RestorePhase.CHOSEN, RestorePhase.RESTORING)

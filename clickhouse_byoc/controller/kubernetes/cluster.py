@@ -9,7 +9,7 @@ from typing import Any
 from clickhouse_byoc.collector.manifests import collector_selector
 from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.contract.documents import Document
-from clickhouse_byoc.contract.model import Deployment, Retention, Service, Warehouse
+from clickhouse_byoc.contract.model import Deployment, Service, Warehouse
 from clickhouse_byoc.contract.names import (
     FACTS,
     FINALIZER,
@@ -21,6 +21,7 @@ from clickhouse_byoc.contract.names import (
 )
 from clickhouse_byoc.contract.objects import deployment_from, service_from, warehouse_from
 from clickhouse_byoc.contract.server_cloud import ServerCloud
+from clickhouse_byoc.contract.warehouse_spec import Retention
 from clickhouse_byoc.controller.cluster import (
     Key,
     Login,
@@ -58,7 +59,7 @@ from clickhouse_byoc.scaling.replicas import DatabaseChanges, PodPhase
 from clickhouse_byoc.scaling.seeds import SeedRecord
 from clickhouse_byoc.warehouses.admission import warehouses_of_namesakes
 from clickhouse_byoc.warehouses.keeper.manifests import keeper_manifests
-from clickhouse_byoc.warehouses.lifecycle.status import Reported, reported_from
+from clickhouse_byoc.warehouses.lifecycle.status import Reported, ReportedWarehouse, reported_from
 from clickhouse_byoc.warehouses.manifests.data_keys import (
     keyring_data,
     keyring_manifest,
@@ -117,9 +118,13 @@ class KubernetesCluster:
             )
         return deployment_from(facts, self.server_cloud(facts.get("region", "")))
 
-    def warehouse(self, key: Key) -> tuple[Warehouse, Reported] | None:
+    def warehouse(self, key: Key) -> tuple[Warehouse, ReportedWarehouse] | None:
         found = self.kube.find(WAREHOUSE, key.namespace, key.name)
-        return (self.parse_warehouse(found), reported_in(found)) if found else None
+        return (
+            (self.parse_warehouse(found), ReportedWarehouse(found.get("status") or {}))
+            if found
+            else None
+        )
 
     def service(self, key: Key) -> tuple[Service, Reported] | None:
         found = self.kube.find(SERVICE, key.namespace, key.name)

@@ -1,8 +1,5 @@
 """Records the request on replicas of releases that did not record it."""
 
-from collections.abc import Mapping
-from typing import Any
-
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.model import Deployment, Service, Warehouse
 from clickhouse_byoc.contract.names import (
@@ -11,6 +8,7 @@ from clickhouse_byoc.contract.names import (
     SPEC_HASH_LABEL,
     WAREHOUSE_LABEL,
 )
+from clickhouse_byoc.contract.service_status import ServiceStatus
 from clickhouse_byoc.controller.kubernetes.client import KubeClient
 from clickhouse_byoc.controller.kubernetes.replica_documents import annotations_of
 from clickhouse_byoc.warehouses.manifests.parts import service_selector
@@ -35,7 +33,7 @@ def record_requests(
     deployment: Deployment,
     warehouse: Warehouse,
     service: Service,
-    status: Mapping[str, Any],
+    status: ServiceStatus,
 ) -> None:
     """`status` must still be the one that the earlier release wrote."""
     for name in replicas_without_request(kube, service):
@@ -53,11 +51,11 @@ def record_requests(
         kube.patch("StatefulSet", service.namespace, name, {"metadata": {"annotations": notes}})
 
 
-def has_restarted(replica: Document, service: Service, status: Mapping[str, Any]) -> bool:
+def has_restarted(replica: Document, service: Service, status: ServiceStatus) -> bool:
     """The restart token is only in the hash, which the earlier release reported as its target."""
-    target = (status.get("op") or {}).get("target") or {}
-    current = status.get("observedGeneration") == service.generation
-    return current and target.get("specHash") == replica["metadata"]["labels"][SPEC_HASH_LABEL]
+    target = status.op.target_hash if status.op else None
+    current = status.observed_generation == service.generation
+    return current and target == replica["metadata"]["labels"][SPEC_HASH_LABEL]
 
 
 def outdate_fixed_passwords(kube: KubeClient, warehouse: Warehouse) -> None:

@@ -14,7 +14,8 @@ from functools import partial
 from operator import attrgetter
 
 from clickhouse_byoc.contract.model import Warehouse
-from clickhouse_byoc.contract.pipes.model import BucketSource, Pipe
+from clickhouse_byoc.contract.pipes.model import Pipe
+from clickhouse_byoc.contract.pipes.sources import BucketSource
 from clickhouse_byoc.contract.pipes.status import IGNORED_NOTE, MAX_BAD_FILES, Figures
 from clickhouse_byoc.controller.clickhouse.sql_client import RejectedError, Sql, SqlError
 from clickhouse_byoc.controller.cluster import Peer

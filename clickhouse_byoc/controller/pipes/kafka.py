@@ -6,7 +6,7 @@ from functools import partial
 from operator import attrgetter
 
 from clickhouse_byoc.contract.destinations import DestinationError, Resolver, check_advertised
-from clickhouse_byoc.contract.pipes.model import KafkaSource
+from clickhouse_byoc.contract.pipes.sources import KafkaSource
 from clickhouse_byoc.contract.pipes.status import IGNORED_NOTE, Figures, PipePhase
 from clickhouse_byoc.controller.clickhouse.sql_client import Sql
 from clickhouse_byoc.controller.cluster import Peer

@@ -5,7 +5,7 @@ from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from functools import partial
 
-from clickhouse_byoc.contract.pipes.model import KafkaSource
+from clickhouse_byoc.contract.pipes.sources import KafkaSource
 from clickhouse_byoc.controller.clickhouse.sql_client import Row, Sql, SqlError
 from clickhouse_byoc.controller.cluster import Peer
 from clickhouse_byoc.controller.pipes.queue_tables import QueueTables

@@ -30,7 +30,7 @@ class PipeMetrics(Collector):
         for pipe in pipes:
             phases.add_metric([pipe.name, pipe.service, pipe.status.phase], 1)
         yield phases
-        for name, (_, meaning) in FIGURES.items():
+        for name, meaning in FIGURES.items():
             gauge = GaugeMetricFamily(f"byoc_pipe_{name}", meaning, labels=labels)
             for pipe in pipes:
                 if (value := getattr(pipe.status.figures, name)) is not None:

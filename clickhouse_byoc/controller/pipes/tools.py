@@ -4,7 +4,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 
 from clickhouse_byoc.contract.destinations import Resolver
-from clickhouse_byoc.contract.pipes.model import SourceKind
+from clickhouse_byoc.contract.pipes.sources import SourceKind
 from clickhouse_byoc.controller.host_names import find_addresses
 from clickhouse_byoc.controller.pipes.objects import KubePipes
 from clickhouse_byoc.controller.pipes.source import SourceDriver

@@ -14,8 +14,8 @@ from clickhouse_byoc.access.decision import (
     next_check_delay,
 )
 from clickhouse_byoc.access.log import log_of
-from clickhouse_byoc.access.request import OPEN_PHASES, AccessRequest, Phase, State
 from clickhouse_byoc.common.cluster_error import ClusterError
+from clickhouse_byoc.contract.access_request import OPEN_PHASES, AccessRequest, Phase, State
 from clickhouse_byoc.contract.access_scopes import IN_SQL, roles_for
 from clickhouse_byoc.contract.model import Warehouse
 from clickhouse_byoc.contract.names import NAMESPACE

@@ -3,15 +3,17 @@
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
-from typing import Any
 
 import structlog
 
 from clickhouse_byoc.common.cluster_error import ClusterError
-from clickhouse_byoc.contract.backup import MAX_MISSING_ENTRIES, Backup, BackupReason
-from clickhouse_byoc.contract.model import Desired, Service, Warehouse
+from clickhouse_byoc.contract.backup import MAX_MISSING_ENTRIES, MAX_TABLES, Backup, BackupReason
+from clickhouse_byoc.contract.model import Service, Warehouse
 from clickhouse_byoc.contract.moments import moment_text
-from clickhouse_byoc.contract.schemas.backup import MAX_TABLES
+from clickhouse_byoc.contract.schemas.records import write
+from clickhouse_byoc.contract.service_spec import Desired
+from clickhouse_byoc.contract.service_status import IdleMemory
+from clickhouse_byoc.contract.warehouse_status import BackupsStatus
 from clickhouse_byoc.controller.backups.files import BackupFiles
 from clickhouse_byoc.controller.backups.interfaces import BackupTools, keys_of
 from clickhouse_byoc.controller.backups.records import BackupRecords
@@ -45,8 +47,7 @@ from clickhouse_byoc.warehouses.backups.decision import (
 from clickhouse_byoc.warehouses.backups.schedule import next_due
 from clickhouse_byoc.warehouses.backups.storage import backup_place
 from clickhouse_byoc.warehouses.backups.table_statistics import PartName
-from clickhouse_byoc.warehouses.lifecycle.idle_state import IdleMemory
-from clickhouse_byoc.warehouses.lifecycle.status import Reported, would_change
+from clickhouse_byoc.warehouses.lifecycle.status import ReportedWarehouse, would_change
 from clickhouse_byoc.warehouses.loss.consequences import missing_from_backups
 
 QUIET_ACTIONS = (BackupAction.FOLLOW, BackupAction.WAIT, BackupAction.GUARD, BackupAction.WAKE)
@@ -68,7 +69,7 @@ class BackupsPass:
 
     seen: BackupsSeen
     warehouse: Warehouse | None
-    reported: Reported | None
+    reported: ReportedWarehouse | None
     login: Login | None
     addresses: Mapping[str, str]
     """Addresses of the primary's responsive replicas, by replica ID."""
@@ -118,7 +119,7 @@ def is_restoring(warehouse: Warehouse) -> bool:
 
 
 def observe_backups(
-    found: tuple[Warehouse, Reported] | None,
+    found: tuple[Warehouse, ReportedWarehouse] | None,
     backups: tuple[Backup, ...],
     key: Key,
     world: World,
@@ -166,7 +167,7 @@ def sleep_state(
     if primary is None or primary.deleting or primary.desired is Desired.STOPPED:
         return None
     found = world.cluster.service(Key(primary.namespace, primary.name))
-    memory = found[1].idle if found else IdleMemory()
+    memory = found[1].status.idle if found else IdleMemory()
     if not memory.sleep or memory.unchanged_since is None:
         return None
     others_write = any(not s.read_only for s in siblings if s.name != primary.name)
@@ -375,12 +376,12 @@ def report_backups(view: BackupsPass, key: Key, world: World, now: datetime) -> 
     world.backups.metrics.update(key.name, made_at, period, seen.backups, whole_at)
     if warehouse is None or view.reported is None:
         return
-    status = summary(seen, now)
-    if would_change(view.reported.status.get("backups") or {}, status):
+    status = write(summary(seen, now))
+    if would_change(view.reported.document.get("backups") or {}, status):
         world.cluster.report(warehouse, {"backups": status})
 
 
-def summary(seen: BackupsSeen, now: datetime) -> dict[str, Any]:
+def summary(seen: BackupsSeen, now: datetime) -> BackupsStatus:
     done = sorted((b for b in seen.backups if b.good and not b.deleting), key=finish_order)
     latest = max(seen.backups, key=lambda b: (b.created_at, b.name), default=None)
     current = running_backup(seen)
@@ -388,11 +389,11 @@ def summary(seen: BackupsSeen, now: datetime) -> dict[str, Any]:
     scheduled = seen.plan is not None and seen.made_at is not None and seen.place is not None
     due = next_due(seen.plan, seen.made_at, seen.backups, now) if scheduled else None  # type: ignore[arg-type]
     failing = latest is not None and latest.reason in WARNING_REASONS
-    return {
-        "count": len(done),
-        "newest": newest.name if newest else None,
-        "newestAt": moment_text(newest.finished_at) if newest and newest.finished_at else None,
-        "nextAt": moment_text(due) if due else None,
-        "running": current.name if current else None,
-        "failing": latest.name if latest and failing else None,
-    }
+    return BackupsStatus(
+        count=len(done),
+        newest=newest.name if newest else None,
+        newest_at=newest.finished_at if newest else None,
+        next_at=due,
+        running=current.name if current else None,
+        failing=latest.name if latest and failing else None,
+    )

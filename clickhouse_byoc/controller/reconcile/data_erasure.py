@@ -4,10 +4,11 @@ from datetime import timedelta
 
 from clickhouse_byoc.clouds.object_store import StoreError
 from clickhouse_byoc.collector.layout import OWN, REPLICAS, SHARED
-from clickhouse_byoc.contract.backup import Place
-from clickhouse_byoc.contract.model import Deployment, Retention, Warehouse
+from clickhouse_byoc.contract.backup_plan import Place
+from clickhouse_byoc.contract.model import Deployment, Warehouse
 from clickhouse_byoc.contract.moments import moment_text
 from clickhouse_byoc.contract.verification import DATA_LEFT
+from clickhouse_byoc.contract.warehouse_spec import Retention
 from clickhouse_byoc.controller.reconcile.service import World
 from clickhouse_byoc.warehouses.server.storage_profiles import uses_bucket
 

@@ -18,6 +18,7 @@ from clickhouse_byoc.contract.restore import (
     RestoreStage,
     restore_status,
 )
+from clickhouse_byoc.contract.service_status import ServiceStatus
 from clickhouse_byoc.controller.backups.files import BackupFiles
 from clickhouse_byoc.controller.backups.interfaces import BackupTools, RefusedError, keys_of
 from clickhouse_byoc.controller.cluster import Key, Login, Peer
@@ -121,8 +122,8 @@ def settled_replicas(primary: Service | None, world: World) -> tuple[str, ...]:
     if primary is None:
         return ()
     found = world.cluster.service(Key(primary.namespace, primary.name))
-    status = found[1].status if found else {}
-    if not status.get("readyReplicas") == len(status.get("replicas") or ()) == primary.replicas:
+    status = found[1].status if found else ServiceStatus()
+    if not status.ready_replicas == len(status.replicas) == primary.replicas:
         return ()
     return tuple(sorted(peer.rid for peer in world.cluster.peers([primary])))
 

@@ -7,6 +7,7 @@ from datetime import datetime, timedelta
 from clickhouse_byoc.clouds.data_keys import DataKeys
 from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.contract.model import Deployment, Service, Warehouse, server_image
+from clickhouse_byoc.contract.service_status import IdleMemory
 from clickhouse_byoc.controller.access_interfaces import AccessTools
 from clickhouse_byoc.controller.backups.interfaces import BackupTools
 from clickhouse_byoc.controller.clickhouse.activity import IdleChecker
@@ -45,7 +46,6 @@ from clickhouse_byoc.warehouses.backups.restore_conditions import phase_during_r
 from clickhouse_byoc.warehouses.lifecycle.database_conditions import database_conditions
 from clickhouse_byoc.warehouses.lifecycle.health_conditions import with_health
 from clickhouse_byoc.warehouses.lifecycle.idle_state import (
-    IdleMemory,
     awake,
     falling_asleep,
     with_sleep_request,
@@ -206,7 +206,7 @@ def observe_service(
         data_stays=data_stays,
     )
     replicas = reports.replicas(observed, survivors, readers)
-    memory = with_sleep_request(reported.idle, service.requests, now)
+    memory = with_sleep_request(reported.status.idle, service.requests, now)
     service = with_client_route(
         with_deployment_addresses(service, deployment), neighbours, memory, reported, replicas
     )
@@ -233,7 +233,7 @@ def observe_service(
         replicas=tuple(replicas),
         op=reported.op,
         warehouse_serves=bool(peers),
-        needs_source=not service.is_primary or bool(reported.status.get("version")),
+        needs_source=not service.is_primary or bool(reported.status.version),
         limits=world.limits,
     )
     existing = within_window(outdate_doomed(existing), warehouse, reported.phase, now)
@@ -302,7 +302,7 @@ def report(
         before=reported.status,
         now=now,
     )
-    if would_change(reported.status, status):
+    if would_change(reported.document, status):
         world.cluster.report(service, status)
 
 

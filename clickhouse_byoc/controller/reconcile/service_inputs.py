@@ -6,16 +6,15 @@ from dataclasses import replace
 from clickhouse_byoc.contract.ingress import host_name
 from clickhouse_byoc.contract.model import Deployment, Service, Warehouse
 from clickhouse_byoc.contract.pod_range import includes_all_pods
+from clickhouse_byoc.contract.service_status import IdleMemory
 from clickhouse_byoc.controller.cluster import Cluster, Peer
 from clickhouse_byoc.scaling.replicas import PodPhase, ReplicaSeen
 from clickhouse_byoc.scaling.steps import WantedReplicas
 from clickhouse_byoc.warehouses.lifecycle.client_routing import activator_port, front_of
-from clickhouse_byoc.warehouses.lifecycle.idle_state import (
-    IdleMemory,
-)
 from clickhouse_byoc.warehouses.lifecycle.packed_parts import why_image_is_refused
 from clickhouse_byoc.warehouses.lifecycle.status import (
     Reported,
+    ReportedWarehouse,
 )
 from clickhouse_byoc.warehouses.manifests.replica import full_request, settings_digest, spec_hash
 from clickhouse_byoc.warehouses.manifests.request import digest_of, request_of
@@ -75,18 +74,18 @@ def desired_replicas(
     )
 
 
-def is_server_config_known(found: tuple[Warehouse, Reported] | None) -> bool:
+def is_server_config_known(found: tuple[Warehouse, ReportedWarehouse] | None) -> bool:
     """The configuration of the servers depends on the restore source and on the encryption."""
     return found is not None and found[0].source_known and found[0].has_keys
 
 
-def keeper_has_majority(found: tuple[Warehouse, Reported] | None) -> bool:
+def keeper_has_majority(found: tuple[Warehouse, ReportedWarehouse] | None) -> bool:
     if found is None:
         return False
     warehouse, reported = found
-    keeper = reported.status.get("keeper") or {}
-    counted = keeper.get("counted", warehouse.keeper.replicas)
-    return bool(keeper.get("founded", True) and keeper.get("ready", 0) > counted // 2)
+    keeper = reported.status.keeper
+    counted = warehouse.keeper.replicas if keeper.counted is None else keeper.counted
+    return keeper.founded is not False and (keeper.ready or 0) > counted // 2
 
 
 def survivors_of(service: Service, peers: Sequence[Peer]) -> list[Peer]:

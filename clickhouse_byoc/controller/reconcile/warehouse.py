@@ -1,13 +1,14 @@
 """One pass over a warehouse: version, passwords, Keeper and deletion."""
 
-from collections.abc import Collection, Mapping
+from collections.abc import Collection
 from dataclasses import dataclass, replace
 from datetime import timedelta
-from typing import Any
 
 from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.contract.model import Deployment, Service, Warehouse
 from clickhouse_byoc.contract.restore import RestorePhase
+from clickhouse_byoc.contract.service_status import State
+from clickhouse_byoc.contract.warehouse_status import WarehouseStatus
 from clickhouse_byoc.controller.cluster import Key, WarehouseObservation
 from clickhouse_byoc.controller.reconcile.data_erasure import erase_data
 from clickhouse_byoc.controller.reconcile.keeper.definitions_copy import COPY_INTERVAL, check_keeper
@@ -32,14 +33,14 @@ from clickhouse_byoc.controller.reconcile.warehouse_keys import (
     ensure_keys,
     observe_keys,
 )
-from clickhouse_byoc.scaling.steps import Action, Reason, State, Step
+from clickhouse_byoc.scaling.steps import Action, Reason, Step
 from clickhouse_byoc.warehouses.backups.restore_conditions import activation_conditions
 from clickhouse_byoc.warehouses.keeper.members import MemberStep
 from clickhouse_byoc.warehouses.keeper.recovery import KeeperData
 from clickhouse_byoc.warehouses.lifecycle.packed_parts import packed_parts_condition
 from clickhouse_byoc.warehouses.lifecycle.status import (
     Condition,
-    Reported,
+    ReportedWarehouse,
     warehouse_status,
     would_change,
 )
@@ -155,7 +156,7 @@ def with_keeper_data(view: WarehousePass, world: World) -> WarehousePass:
     return replace(view, warehouse=warehouse, step=step, copied=check.copied)
 
 
-def current_warehouse(key: Key, world: World) -> tuple[Warehouse, Reported] | None:
+def current_warehouse(key: Key, world: World) -> tuple[Warehouse, ReportedWarehouse] | None:
     """Returns the warehouse. If it is being deleted, it is read afresh instead of from the
     cache."""
     found = world.cluster.warehouse(key)
@@ -265,10 +266,10 @@ def take_step(view: WarehousePass, world: World) -> None:
             cluster.set_finalizer(warehouse, present=False)
 
 
-def report(view: WarehousePass, reported: Reported, world: World) -> None:
+def report(view: WarehousePass, reported: ReportedWarehouse, world: World) -> None:
     """Records changes of the members before any objects are created for them."""
     before, warehouse, current = reported.status, view.warehouse_to_record, view.current
-    phase = phase_of(view, before.get("phase"))
+    phase = phase_of(view, before.phase or None)
     keys = (Key(each.namespace, each.name) for each in view.services)
     services = filter(None, map(world.cluster.service, keys))
     packed = packed_parts_condition(view.deployment, warehouse, services)
@@ -288,8 +289,7 @@ def report(view: WarehousePass, reported: Reported, world: World) -> None:
         before=before,
         now=world.clock(),
     )
-    own = {name: before.get(name) for name in status}
-    if would_change(own, status):
+    if would_change(reported.document, status):
         world.cluster.report(warehouse, status)
     if upgrade_wait_changed(before, current):
         world.journal.announce(
@@ -297,10 +297,10 @@ def report(view: WarehousePass, reported: Reported, world: World) -> None:
         )
 
 
-def upgrade_wait_changed(before: Mapping[str, Any], current: Condition) -> bool:
+def upgrade_wait_changed(before: WarehouseStatus, current: Condition) -> bool:
     """Returns whether an upgrade starts to wait, or stops waiting and starts."""
-    told = {c["type"]: c["status"] == "True" for c in before.get("conditions") or ()}
-    return told.get(current.type, True) is not current.holds
+    earlier = before.condition(current.type)
+    return (earlier is None or earlier.status == "True") is not current.holds
 
 
 def phase_of(view: WarehousePass, before: str | None) -> str:
@@ -319,10 +319,10 @@ def phase_of(view: WarehousePass, before: str | None) -> str:
     return "Creating" if before in PHASES_BEFORE_READY else "Degraded"
 
 
-def is_founded(view: WarehousePass, reported: Reported) -> bool:
+def is_founded(view: WarehousePass, reported: ReportedWarehouse) -> bool:
     """Returns whether Keeper has been bootstrapped. From then on, services can rely on it, because
     no member may start without data any more."""
-    told_before = bool((reported.status.get("keeper") or {}).get("founded"))
+    told_before = bool(reported.status.keeper.founded)
     written = view.warehouse.ensemble.founded and not view.observed.objects_differ
     return told_before or written
 

@@ -1,9 +1,10 @@
 """The credentials of a warehouse in one pass: generated once, and then only restored."""
 
 from clickhouse_byoc.contract.model import Warehouse
+from clickhouse_byoc.contract.service_status import State
 from clickhouse_byoc.controller.reconcile.keeper.membership import LONG_RECHECK
 from clickhouse_byoc.controller.reconcile.service import World
-from clickhouse_byoc.scaling.steps import Action, Reason, State, Step
+from clickhouse_byoc.scaling.steps import Action, Reason, Step
 from clickhouse_byoc.warehouses.server.credentials import CredentialsSeen
 
 

@@ -1,10 +1,10 @@
 """Data keys of a warehouse in one pass: observe, decide and apply."""
 
 from dataclasses import dataclass
-from typing import Any
 
 from clickhouse_byoc.clouds.data_keys import DataKeys
 from clickhouse_byoc.contract.model import Deployment, Warehouse
+from clickhouse_byoc.contract.warehouse_status import EncryptionStatus
 from clickhouse_byoc.controller.cluster import Cluster
 from clickhouse_byoc.scaling.steps import Action, Reason
 from clickhouse_byoc.warehouses.lifecycle.status import Condition
@@ -92,11 +92,11 @@ def rewrap_keys(
     )
 
 
-def encryption_status(keyring: Keyring | None) -> dict[str, Any] | None:
+def encryption_status(keyring: Keyring | None) -> EncryptionStatus | None:
     if keyring is None:
         return None
     count = max(len(keyring.seen.keys), keyring.seen.recorded)
-    return {"dataKeys": count, "kmsKeyArns": wrapping_keys(keyring.seen)}
+    return EncryptionStatus(data_keys=count, kms_key_arns=tuple(wrapping_keys(keyring.seen)))
 
 
 def encrypted_condition(keyring: Keyring | None) -> list[Condition]:

@@ -9,15 +9,15 @@ from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 from typing import Any
 
-from clickhouse_byoc.access.policy import Mode
 from clickhouse_byoc.access.session import HOST, PASSWORD, TAILNET, TOKEN, sql_user
 from clickhouse_byoc.access.tailnet_path import SQL
+from clickhouse_byoc.contract.access_policy import POLICY_NAME, Mode
+from clickhouse_byoc.contract.access_request import LONGEST_S, SHORTEST_S
 from clickhouse_byoc.contract.access_scopes import Scope
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.moments import moment_text
 from clickhouse_byoc.contract.names import ACCESS_NAMESPACE, NAMESPACE, SYSTEM_NAMESPACE
 from clickhouse_byoc.contract.ports import MONITORING_PORTS
-from clickhouse_byoc.contract.schemas.access import LONGEST_S, POLICY_NAME, SHORTEST_S
 from clickhouse_byoc.errors import InvalidRequestError, NotFoundError, OperationError
 from clickhouse_byoc.operations.access.view import (
     AccessPolicyView,

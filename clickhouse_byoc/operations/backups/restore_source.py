@@ -5,6 +5,8 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from clickhouse_byoc.contract.outline import warehouse_name_of
+from clickhouse_byoc.contract.restore import RestoreFrom
+from clickhouse_byoc.contract.schemas.records import read
 from clickhouse_byoc.errors import OperationError
 
 if TYPE_CHECKING:
@@ -18,12 +20,12 @@ def check_source(cluster: Cluster, namespace: str, source: dict[str, Any]) -> No
     """Raises OperationError if there is no usable backup. A backup in progress is acceptable."""
     from clickhouse_byoc.contract.backup import BackupPhase
     from clickhouse_byoc.contract.backup_record import backup_from
-    from clickhouse_byoc.contract.restore import RestorePhase, restore_from_section
+    from clickhouse_byoc.contract.restore import RestorePhase
     from clickhouse_byoc.operations.cluster import BACKUP
     from clickhouse_byoc.warehouses.backups.restore import choose
 
     backups = [backup_from(each) for each in cluster.list(BACKUP, namespace)]
-    asked = restore_from_section(source)
+    asked = read(RestoreFrom, source) if source else None
     if asked is None:
         return
     candidate = choose(asked, backups)

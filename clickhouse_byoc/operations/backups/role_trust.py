@@ -7,10 +7,10 @@ import re
 from contextlib import suppress
 from dataclasses import dataclass, field
 
+from clickhouse_byoc.contract.backup_plan import ROLE_PATTERN
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.image_names import release_of
 from clickhouse_byoc.contract.names import FACTS, SERVICE_LABEL, SYSTEM_NAMESPACE
-from clickhouse_byoc.contract.schemas.backup import ROLE_PATTERN
 from clickhouse_byoc.errors import AlreadyExistsError, InvalidRequestError
 from clickhouse_byoc.operations.clouds import cloud_named
 from clickhouse_byoc.operations.cluster import CONFIG_MAP, SECRET, STATEFUL_SET, Cluster

@@ -1,27 +1,20 @@
-"""A backup and a restore, read from their objects."""
+"""A backup and a restore as people see them. Phases and reasons of a newer release are shown as
+they are, so these are not read through the strict types of the controller."""
 
 from __future__ import annotations
 
 from dataclasses import dataclass
 from datetime import datetime
 
+from clickhouse_byoc.contract.backup import TableFigures
 from clickhouse_byoc.contract.backup_record import requested_backup
 from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.contract.moments import optional_moment
 from clickhouse_byoc.contract.objects import requested_warehouse
+from clickhouse_byoc.contract.schemas.records import read
 from clickhouse_byoc.contract.unreadable import parser
 
 UNITS = ("B", "KiB", "MiB", "GiB", "TiB")
-
-
-@dataclass(frozen=True, kw_only=True)
-class BackedUpTable:
-    database: str
-    table: str
-    parts: int
-    rows: int
-    bytes: int
-    checksum: str
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -49,7 +42,7 @@ class BackupView:
     total_bytes: int
     rows: int | None
     databases: tuple[str, ...]
-    tables: tuple[BackedUpTable, ...]
+    tables: tuple[TableFigures, ...]
     tables_omitted: int
     not_included: tuple[str, ...]
     created_at: datetime | None
@@ -106,7 +99,7 @@ def backup_view(document: ReadOnlyDocument) -> BackupView:
         total_bytes=status.get("totalBytes", 0),
         rows=status.get("rows"),
         databases=(*status.get("databases", ()), *status.get("localDatabases", ())),
-        tables=tuple(BackedUpTable(**table) for table in status.get("tables") or ()),
+        tables=tuple(read(TableFigures, each) for each in status.get("tables") or ()),
         tables_omitted=status.get("tablesOmitted", 0),
         not_included=tuple(status.get("notIncluded") or ()),
         created_at=optional_moment(document["metadata"].get("creationTimestamp")),

@@ -6,10 +6,10 @@ import time
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
 
+from clickhouse_byoc.contract.service_status import CopyStatus
 from clickhouse_byoc.operations.importing.catalog import Part, Partitions
 from clickhouse_byoc.operations.importing.partitions import count_bytes, count_rows
 from clickhouse_byoc.operations.services.copy_progress import COPIED_SEPARATOR, describe_copy
-from clickhouse_byoc.operations.services.view import CopyView
 from clickhouse_byoc.operations.waiting import Progress, no_progress
 
 MIN_MEASURED_S = 1.0
@@ -56,7 +56,7 @@ class Meter:
         speed = int(done / spent_s) if spent_s >= MIN_MEASURED_S else 0
         left_s = (self.total_bytes - done) // speed if speed else None
         return describe_copy(
-            CopyView(
+            CopyStatus(
                 bytes=done,
                 total_bytes=self.total_bytes,
                 tables=0,

@@ -8,7 +8,7 @@ from contextlib import closing
 import httpx
 
 from clickhouse_byoc.contract.credentials import DEFAULT_USER
-from clickhouse_byoc.contract.model import Access, Role
+from clickhouse_byoc.contract.service_spec import Access, Role
 from clickhouse_byoc.errors import InvalidRequestError, OperationError, UnreachableError
 from clickhouse_byoc.operations.services.services import Services
 from clickhouse_byoc.operations.services.view import ServiceView

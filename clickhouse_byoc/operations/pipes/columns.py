@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Collection, Sequence
 
-from clickhouse_byoc.contract.pipes.model import BucketSource, Column, Pipe
+from clickhouse_byoc.contract.pipes.model import Column, Pipe
+from clickhouse_byoc.contract.pipes.sources import BucketSource
 from clickhouse_byoc.errors import InvalidRequestError
 from clickhouse_byoc.sql.mutations import names_in
 from clickhouse_byoc.sql.statement import Statement

@@ -12,7 +12,8 @@ from urllib.parse import urlencode
 import httpx
 
 from clickhouse_byoc.contract.credentials import OPERATOR_USER, PASSWORD_KEYS
-from clickhouse_byoc.contract.pipes.model import BucketSource, Column, KafkaSource, Pipe
+from clickhouse_byoc.contract.pipes.model import Column, Pipe
+from clickhouse_byoc.contract.pipes.sources import BucketSource, KafkaSource
 from clickhouse_byoc.errors import InvalidRequestError
 from clickhouse_byoc.operations.cluster import WAREHOUSE, Cluster
 from clickhouse_byoc.operations.pipes.columns import check_names, new_table_columns, roomy_type

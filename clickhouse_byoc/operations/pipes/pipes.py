@@ -11,8 +11,9 @@ from datetime import timedelta
 
 from clickhouse_byoc.contract.documents import Document, ReadOnlyDocument
 from clickhouse_byoc.contract.names import NAMESPACE, PIPE_LABEL
-from clickhouse_byoc.contract.pipes.model import SECRET_PREFIX, BucketSource, Pipe, SourceKind
+from clickhouse_byoc.contract.pipes.model import SECRET_PREFIX, Pipe
 from clickhouse_byoc.contract.pipes.objects import pipe_from
+from clickhouse_byoc.contract.pipes.sources import BucketSource, SourceKind
 from clickhouse_byoc.contract.pipes.status import PipePhase
 from clickhouse_byoc.contract.stored_spec import stored_spec
 from clickhouse_byoc.contract.unreadable import parse_readable

@@ -6,7 +6,8 @@ import hashlib
 from dataclasses import dataclass
 from typing import Any
 
-from clickhouse_byoc.contract.pipes.model import KafkaSource, Pipe
+from clickhouse_byoc.contract.pipes.model import Pipe
+from clickhouse_byoc.contract.pipes.sources import KafkaSource
 from clickhouse_byoc.errors import InvalidRequestError
 from clickhouse_byoc.operations.pipes.discovery import Replica
 from clickhouse_byoc.warehouses.pipes import connection, samples

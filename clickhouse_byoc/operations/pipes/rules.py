@@ -7,7 +7,8 @@ from collections.abc import Mapping
 
 from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.contract.outline import outline_from
-from clickhouse_byoc.contract.pipes.model import BucketSource, Credential, Pipe, Source, SourceKind
+from clickhouse_byoc.contract.pipes.model import Pipe
+from clickhouse_byoc.contract.pipes.sources import BucketSource, Credential, Source, SourceKind
 from clickhouse_byoc.errors import InvalidRequestError
 from clickhouse_byoc.operations.clouds import cloud_named
 from clickhouse_byoc.operations.cluster import Cluster

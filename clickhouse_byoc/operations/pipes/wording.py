@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from clickhouse_byoc.contract.pipes.model import BucketSource, KafkaSource, Pipe
+from clickhouse_byoc.contract.pipes.model import Pipe
+from clickhouse_byoc.contract.pipes.sources import BucketSource, KafkaSource
 from clickhouse_byoc.contract.pipes.status import Figures
 
 

@@ -11,8 +11,8 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from clickhouse_byoc.contract.model import AllowedNetwork
 from clickhouse_byoc.contract.objects import allowlist_from
+from clickhouse_byoc.contract.service_spec import AllowedNetwork
 from clickhouse_byoc.errors import InvalidRequestError
 
 Entry = dict[str, Any]

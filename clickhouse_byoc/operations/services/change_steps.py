@@ -5,9 +5,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 from enum import StrEnum
 
+from clickhouse_byoc.contract.service_status import Phase, State
 from clickhouse_byoc.operations.services.view import ServiceView
-from clickhouse_byoc.scaling.steps import State
-from clickhouse_byoc.warehouses.lifecycle.phases import Phase
 
 LEAVING = ("Draining", "Removing")
 """Phases of replicas."""

@@ -18,7 +18,7 @@ from clickhouse_byoc.contract.ingress import (
 )
 from clickhouse_byoc.contract.mysql import MYSQL_ENDPOINT
 from clickhouse_byoc.contract.names import INGRESS_NAMESPACE
-from clickhouse_byoc.contract.serving_state import EndpointView
+from clickhouse_byoc.contract.service_status import EndpointStatus
 from clickhouse_byoc.operations.cluster import CLIENT_SERVICE, CONFIG_MAP, Cluster
 from clickhouse_byoc.operations.services.allowlist import ANYWHERE
 
@@ -105,7 +105,7 @@ def certificates_in(pem: str) -> str:
 
 
 def routes_to(
-    name: str, endpoints: Sequence[EndpointView], ingress: Ingress, link_domain: str | None
+    name: str, endpoints: Sequence[EndpointStatus], ingress: Ingress, link_domain: str | None
 ) -> list[Route]:
     """Returns the route with the widest reach first."""
     found = []

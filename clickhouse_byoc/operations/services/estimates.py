@@ -8,6 +8,8 @@ from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.contract.model import Service
 from clickhouse_byoc.contract.objects import requested_warehouse, service_from
 from clickhouse_byoc.contract.outline import warehouse_name_of
+from clickhouse_byoc.contract.service_status import service_status_of
+from clickhouse_byoc.contract.warehouse_status import warehouse_status_of
 from clickhouse_byoc.errors import OperationError
 from clickhouse_byoc.operations.backups.view import format_bytes
 from clickhouse_byoc.operations.cluster import WAREHOUSE
@@ -31,7 +33,6 @@ from clickhouse_byoc.scaling.estimates import (
 from clickhouse_byoc.scaling.slow_changes import is_slow
 from clickhouse_byoc.warehouses.lifecycle.data_status import (
     Outlook,
-    data_from,
     outlook_for,
     shares_data,
 )
@@ -81,9 +82,9 @@ def describe_upgrade_duration(warehouse: ReadOnlyDocument, version: str) -> str:
 
     The controller decides about seeding only when it creates replicas, so this assumes a copy.
     """
-    status = warehouse.get("status") or {}
-    data = data_from(status)
-    if data is None or status.get("version") == version:
+    status = warehouse_status_of(warehouse)
+    data = status.data
+    if data is None or status.version == version:
         return ""
     spec = requested_warehouse(warehouse)
     method = Method.SHARE if shares_data(spec) else Method.COPY
@@ -109,12 +110,10 @@ def duration_of_change(
     before, after = service_from(current), service_from(wanted)
     if after.size == before.size and after.replicas <= before.replicas:
         return NO_NEW_REPLICAS
-    replicas = (current.get("status") or {}).get("replicas") or ()
     sizes = [
-        int(each["size"].partition("u")[0])
-        for each in replicas
-        if each.get("serving") and each.get("size")
-    ] or [before.size.units] * before.replicas
+        each.units for each in service_status_of(current).replicas if each.serving and each.units
+    ]
+    sizes = sizes or [before.size.units] * before.replicas
     creates = needs_new_replicas(
         resized=after.size.units not in sizes,
         replicas=sizes.count(after.size.units),

@@ -2,16 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import datetime
-from typing import Any
 
 from clickhouse_byoc.contract.documents import UNKNOWN, ReadOnlyDocument
 from clickhouse_byoc.contract.limits import UNIT_GIB
 from clickhouse_byoc.contract.model import Service
-from clickhouse_byoc.contract.moments import optional_moment
+from clickhouse_byoc.contract.moments import moment_text
 from clickhouse_byoc.contract.objects import service_from
+from clickhouse_byoc.contract.recommendation import LoadFigures
+from clickhouse_byoc.contract.scaling_state import By, Memory
+from clickhouse_byoc.contract.service_status import service_status_of
 from clickhouse_byoc.errors import OperationError
 from clickhouse_byoc.operations.services import held_back
 from clickhouse_byoc.operations.services.estimates import Duration
@@ -68,47 +69,45 @@ class Explanation:
 
 
 def explanation(document: ReadOnlyDocument, duration: Duration | None = None) -> Explanation:
-    service, status = service_from(document), document.get("status") or {}
+    service, status = service_from(document), service_status_of(document)
     name, scaling = service.name, service.autoscaling
-    recommendation = status.get("recommendation")
+    recommendation = status.recommendation
     if not recommendation:
         raise OperationError(
             f"Service {name!r} has no autoscaling result: its scaling.mode is"
             f" {scaling.mode.value!r} and no scheduled rule has run.",
             f"Run `byoc service autoscale {name} --mode recommend`, and wait a minute.",
         )
-    figures = recommendation.get("figures") or {}
+    figures = recommendation.figures
     units = (service.asked_size or service.smallest).units
     return Explanation(
         service=name,
-        mode=recommendation["mode"],
+        mode=recommendation.mode,
         policy="horizontal" if scaling.horizontal else scaling.policy.value,
         size=f"{replicas_text(service.replicas)} of {size_text(units)}",
         bounds=bounds_text(service),
-        recommended=replicas_text(recommendation["replicas"])
-        if recommendation.get("replicas")
-        else size_text(recommendation["units"]),
-        reason=recommendation["reason"],
-        message=recommendation.get("message", ""),
-        written_at=optional_moment(recommendation.get("at")),
-        advice=size_text(recommendation["advisoryUnits"])
-        if recommendation.get("advisoryUnits")
-        else "",
-        held=held_text(status.get("scaling") or {}),
+        recommended=replicas_text(recommendation.replicas)
+        if recommendation.replicas
+        else size_text(recommendation.units),
+        reason=recommendation.reason,
+        message=recommendation.message,
+        written_at=recommendation.at,
+        advice=size_text(recommendation.advisory_units) if recommendation.advisory_units else "",
+        held=held_text(status.scaling),
         figures=tuple(figures_of(service, units, figures)) if figures else (),
         known=known_text(figures),
-        hourly_cpu_millicores=tuple(recommendation.get("hourlyCpuMillicores") or ()),
-        hourly_memory_mib=tuple(recommendation.get("hourlyMemoryMib") or ()),
+        hourly_cpu_millicores=recommendation.hourly_cpu_millicores,
+        hourly_memory_mib=recommendation.hourly_memory_mib,
         duration=duration,
         held_back=held_back.describe_delay(recommendation),
-        skipped_rule=held_back.describe_skipped_rule(status),
-        remedy=held_back.describe_remedy(name, status, duration),
+        skipped_rule=held_back.describe_skipped_rule(status.scaling.skipped),
+        remedy=held_back.describe_remedy(name, recommendation, status.scaling.skipped, duration),
     )
 
 
-def figures_of(service: Service, units: int, figures: Mapping[str, Any]) -> list[Figure]:
+def figures_of(service: Service, units: int, figures: LoadFigures) -> list[Figure]:
     if service.autoscaling.horizontal:
-        return [utilisation_figure(figures.get("utilisationPercent"))]
+        return [utilisation_figure(figures.utilisation_percent)]
     return [cpu_figure(service, units, figures), *memory_figures(units, figures)]
 
 
@@ -126,40 +125,40 @@ def utilisation_figure(percent: int | None) -> Figure:
     )
 
 
-def cpu_figure(service: Service, units: int, figures: Mapping[str, Any]) -> Figure:
+def cpu_figure(service: Service, units: int, figures: LoadFigures) -> Figure:
     band = edges(service.autoscaling.policy, units=units, replicas=service.replicas)
     allocated = units * UNIT_MILLICORES
     return Figure(
         name="CPU per replica",
-        measured=cores(figures["cpuPeakMillicores"]),
+        measured=cores(figures.cpu_peak_millicores),
         grows_above=cores(band.high_millicores),
         shrinks_below=cores(band.low_millicores),
         shares=Shares(
-            measured=figures["cpuPeakMillicores"] / allocated,
+            measured=figures.cpu_peak_millicores / allocated,
             grows_above=band.high_millicores / allocated,
             shrinks_below=band.low_millicores / allocated,
         ),
     )
 
 
-def memory_figures(units: int, figures: Mapping[str, Any]) -> list[Figure]:
+def memory_figures(units: int, figures: LoadFigures) -> list[Figure]:
     """Headroom depends on how steady memory use is; this shows the value for steady use."""
     rows = [
-        ("memory per replica", "memoryPeakMib", STEADY_HEADROOM),
-        ("memory of queries", "queryPeakMib", STEADY_HEADROOM),
-        ("memory at OOM", "outOfMemoryMib", OOM_HEADROOM),
+        ("memory per replica", figures.memory_peak_mib, STEADY_HEADROOM),
+        ("memory of queries", figures.query_peak_mib, STEADY_HEADROOM),
+        ("memory at OOM", figures.out_of_memory_mib, OOM_HEADROOM),
     ]
     size_mib = units * UNIT_GIB * MIB_IN_GIB
     return [
         Figure(
             name=name,
-            measured=gib(figures[key]),
+            measured=gib(mib),
             grows_above=gib(size_mib * PER_MILLE // headroom),
             shrinks_below="-",
-            shares=Shares(measured=figures[key] / size_mib, grows_above=PER_MILLE / headroom),
+            shares=Shares(measured=mib / size_mib, grows_above=PER_MILLE / headroom),
         )
-        for name, key, headroom in rows
-        if figures.get(key)
+        for name, mib, headroom in rows
+        if mib
     ]
 
 
@@ -170,18 +169,18 @@ def bounds_text(service: Service) -> str:
     return f"{service.smallest.memory_gib} to {service.largest.memory_gib} GiB"
 
 
-def held_text(memory: Mapping[str, Any]) -> str:
-    if not memory.get("askedBy") or not memory.get("heldUntil"):
+def held_text(memory: Memory) -> str:
+    if not memory.held.by or not memory.held.until:
         return ""
-    who = f"the rule {memory['rule']!r}" if memory["askedBy"] == "schedule" else "a user"
-    return f"by {who}, kept until {memory['heldUntil']}"
+    who = f"the rule {memory.rule!r}" if memory.held.by is By.SCHEDULE else "a user"
+    return f"by {who}, kept until {moment_text(memory.held.until)}"
 
 
-def known_text(figures: Mapping[str, Any]) -> str:
+def known_text(figures: LoadFigures | None) -> str:
     if not figures:
         return "no load data"
-    hours = figures["windowMinutes"] / 60
-    return f"{figures['samples']} of {figures['expectedSamples']} minutes in a {hours:g} h window"
+    hours = figures.window_minutes / 60
+    return f"{figures.samples} of {figures.expected_samples} minutes in a {hours:g} h window"
 
 
 def replicas_text(count: int) -> str:

@@ -14,9 +14,12 @@ from clickhouse_byoc.contract.limits import (
     MIN_PRIMARY_REPLICAS,
     UNIT_GIB,
 )
-from clickhouse_byoc.contract.model import Service, Size
+from clickhouse_byoc.contract.model import Service
 from clickhouse_byoc.contract.objects import service_from
 from clickhouse_byoc.contract.scaling import Mode
+from clickhouse_byoc.contract.scaling_state import Memory
+from clickhouse_byoc.contract.service_spec import Size
+from clickhouse_byoc.contract.service_status import service_status_of
 from clickhouse_byoc.errors import InvalidRequestError
 
 Range = tuple[int, int]
@@ -91,7 +94,7 @@ def scaling_patch(document: ReadOnlyDocument, asked: Scaling) -> Document:
     """A merge patch for a Service. Raises InvalidRequestError."""
     service = service_from(document)
     if service.schedule and asked.schedule is not None and not asked.schedule:
-        service = service_before_rule(service, document.get("status") or {})
+        service = service_before_rule(service, service_status_of(document).scaling)
     return {"spec": scaling_change(service, asked)}
 
 
@@ -119,13 +122,12 @@ def scaling_change(service: Service, asked: Scaling) -> Document:
     }
 
 
-def service_before_rule(service: Service, status: ReadOnlyDocument) -> Service:
+def service_before_rule(service: Service, kept: Memory) -> Service:
     """Restores the replicas and memory from before the schedule's active rule, within limits."""
-    kept = status.get("scaling") or {}
-    if kept.get("ruleEnds") and (replicas := kept.get("replicasBefore")):
+    if kept.rule_ends and (replicas := kept.replicas_before):
         service = replace(service, replicas=max(replicas, min_replicas(service)))
-    if kept.get("ruleEnds") and (gib := kept.get("gibBefore")):
-        size = Size(units=clamp(gib // UNIT_GIB, service.smallest.units, service.largest.units))
+    if kept.rule_ends and (units := kept.units_before):
+        size = Size(units=clamp(units, service.smallest.units, service.largest.units))
         service = replace(service, size=size, asked_size=size)
     return service
 

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from clickhouse_byoc.contract.documents import UNKNOWN
+from clickhouse_byoc.contract.service_status import State
 from clickhouse_byoc.errors import OperationError
 from clickhouse_byoc.operations.services.copy_progress import describe_slowest
 from clickhouse_byoc.operations.services.view import ServiceView
-from clickhouse_byoc.scaling.steps import State
 
 SETTLED_STEPS = ("Done",)
 STEP_TEXTS: dict[str, str] = {

@@ -12,8 +12,9 @@ from datetime import date
 from typing import Any
 
 from clickhouse_byoc.contract.documents import Document
-from clickhouse_byoc.contract.objects import draft_service, rule_from
+from clickhouse_byoc.contract.objects import draft_service
 from clickhouse_byoc.contract.scaling import DAYS, ScheduleRule
+from clickhouse_byoc.contract.schemas.records import read
 from clickhouse_byoc.errors import InvalidRequestError
 from clickhouse_byoc.scaling.schedule import problems
 from clickhouse_byoc.warehouses.lifecycle.scaling_settings import entry_from
@@ -72,7 +73,7 @@ def sizes_out_of_bounds(entries: Sequence[WeeklyEntry], spec: Mapping[str, Any])
 
 
 def weekly_entries(schedule: Sequence[Mapping[str, Any]]) -> list[WeeklyEntry]:
-    return [weekly_entry(rule_from(each)) for each in schedule]
+    return [weekly_entry(read(ScheduleRule, each)) for each in schedule]
 
 
 def weekly_entry(rule: ScheduleRule) -> WeeklyEntry:

@@ -13,13 +13,14 @@ import httpx
 from clickhouse_byoc.contract.credentials import PASSWORD_KEYS
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.names import NAMESPACE, WAREHOUSE_LABEL
+from clickhouse_byoc.contract.service_status import ReplicaStatus
 from clickhouse_byoc.contract.verification import copy_of
 from clickhouse_byoc.errors import OperationError, UnreachableError
 from clickhouse_byoc.operations.backups.backups import Backups
 from clickhouse_byoc.operations.cluster import POD, Cluster
 from clickhouse_byoc.operations.services import state as service_state
 from clickhouse_byoc.operations.services.services import Services
-from clickhouse_byoc.operations.services.view import ReplicaView, ServiceView
+from clickhouse_byoc.operations.services.view import ServiceView
 from clickhouse_byoc.operations.sql.target import (
     Target,
     client_for,
@@ -125,14 +126,14 @@ class Scratch:
     def wait_until_running(self) -> ServiceView:
         return self.poller.until(self.view, is_running, service_state.describe)
 
-    def two_replicas(self) -> tuple[ReplicaView, ReplicaView]:
+    def two_replicas(self) -> tuple[ReplicaStatus, ReplicaStatus]:
         view = self.view()
         serving = [each for each in view.replicas if each.serving]
         if len(serving) < 2:
             raise OperationError(f"Fewer than two replicas serve: {service_state.describe(view)}.")
         return serving[0], serving[1]
 
-    def ask_replica(self, replica: ReplicaView, statement: str) -> Answer:
+    def ask_replica(self, replica: ReplicaStatus, statement: str) -> Answer:
         target = replica_target(self.cluster, self.view(), replica.rid, USER, lambda: self.password)
         return self.send(target, statement, SQL_TIMEOUT_S)
 

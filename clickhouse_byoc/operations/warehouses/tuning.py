@@ -5,10 +5,13 @@ from __future__ import annotations
 from dataclasses import replace
 
 from clickhouse_byoc.contract.documents import Document
-from clickhouse_byoc.contract.model import GIB, Disk, Warehouse
+from clickhouse_byoc.contract.model import Warehouse
 from clickhouse_byoc.contract.objects import warehouse_from
-from clickhouse_byoc.contract.packed_parts import FIRST_VERSION, can_pack_parts, reads_packed_parts
+from clickhouse_byoc.contract.packed_parts import FIRST_VERSION, reads_packed_parts
+from clickhouse_byoc.contract.service_spec import GIB
 from clickhouse_byoc.contract.volume import MAX_GIB, MIN_FAST_GIB, Throughput, Volume
+from clickhouse_byoc.contract.warehouse_spec import Disk, can_pack_parts
+from clickhouse_byoc.contract.warehouse_status import warehouse_status_of
 from clickhouse_byoc.errors import InvalidRequestError
 from clickhouse_byoc.operations.warehouses.upgrade import read_offer
 from clickhouse_byoc.operations.warehouses.view import WarehouseView
@@ -85,7 +88,7 @@ def check_size(warehouse: Warehouse, volume: Volume, document: Document) -> None
             " size of a replica.",
             "Set a fixed size.",
         )
-    data_bytes = ((document.get("status") or {}).get("data") or {}).get("bytes", 0)
+    data_bytes = warehouse_status_of(document).data_bytes
     needed_gib = data_bytes * 100 // DATA_PERCENT // GIB + 1
     if volume.size_gib < min(needed_gib, warehouse.volume.size_gib):
         raise InvalidRequestError(

@@ -17,13 +17,15 @@ from clickhouse_byoc.contract.packed_parts import FIRST_VERSION, version_reads_p
 from clickhouse_byoc.contract.releases import WINDOW_HOURS
 from clickhouse_byoc.contract.scaling import DAYS
 from clickhouse_byoc.contract.server_cloud import ServerCloud
+from clickhouse_byoc.contract.service_status import CopyStatus, service_status_of
+from clickhouse_byoc.contract.warehouse_status import WarehouseStatus, warehouse_status_of
 from clickhouse_byoc.errors import InvalidRequestError, OperationError
 from clickhouse_byoc.operations.cluster import SERVICE, WAREHOUSE, Cluster
 from clickhouse_byoc.operations.facts import find_facts
 from clickhouse_byoc.operations.services.changes import apply_patch
 from clickhouse_byoc.operations.services.copy_progress import active_copies, describe_slowest
 from clickhouse_byoc.operations.services.state import failure, is_running
-from clickhouse_byoc.operations.services.view import CopyView, conditions_of, service_view
+from clickhouse_byoc.operations.services.view import service_view
 from clickhouse_byoc.operations.waiting import (
     PROGRESS_TIMEOUT,
     Progress,
@@ -141,7 +143,7 @@ class UpgradeView:
     rolled: tuple[str, ...]
     rolling: tuple[str, ...]
     problem: str = ""
-    copies: tuple[CopyView, ...] = ()
+    copies: tuple[CopyStatus, ...] = ()
 
 
 def wait_until_upgraded(
@@ -178,7 +180,7 @@ def upgrade_view(cluster: Cluster, warehouse: Document) -> UpgradeView:
 
 def upgrade_view_among(warehouse: Document, services: Sequence[Document]) -> UpgradeView:
     """`services` are those of all warehouses."""
-    meta, status = warehouse["metadata"], warehouse.get("status") or {}
+    meta, status = warehouse["metadata"], warehouse_status_of(warehouse)
     found = [
         each
         for each in services
@@ -187,12 +189,14 @@ def upgrade_view_among(warehouse: Document, services: Sequence[Document]) -> Upg
     return view_of(warehouse, status, found)
 
 
-def view_of(warehouse: Document, status: Document, services: Sequence[Document]) -> UpgradeView:
-    current = {each.type: each for each in conditions_of(status)}.get("UpToDate")
-    image = status.get("image")
+def view_of(
+    warehouse: Document, status: WarehouseStatus, services: Sequence[Document]
+) -> UpgradeView:
+    current = status.condition("UpToDate")
+    image = status.image
     done = {each["metadata"]["name"]: runs(each, image) for each in services}
     return UpgradeView(
-        version=status.get("version") or UNKNOWN,
+        version=status.version or UNKNOWN,
         waits=current.message if current and current.status == "False" else "",
         heard=is_observed(warehouse),
         rolled=tuple(sorted(name for name in done if done[name])),
@@ -202,20 +206,20 @@ def view_of(warehouse: Document, status: Document, services: Sequence[Document])
     )
 
 
-def runs(service: Document, image: str | None) -> bool:
+def runs(service: Document, image: str) -> bool:
     """Returns whether all replicas run this image and no change is in progress."""
     view = service_view(service)
     return view.phase in RESTING_PHASES or (follows(service, image) and is_running(view))
 
 
-def problem_of(service: Document, image: str | None) -> str:
+def problem_of(service: Document, image: str) -> str:
     """Ignores the result of earlier changes."""
     return failure(service_view(service)) or "" if follows(service, image) else ""
 
 
-def follows(service: Document, image: str | None) -> bool:
+def follows(service: Document, image: str) -> bool:
     """Returns whether the controller is applying this image or has finished."""
-    return bool((service.get("status") or {}).get("image") == image)
+    return service_status_of(service).image == image
 
 
 def has_ended(view: UpgradeView) -> bool:

@@ -5,25 +5,20 @@ from __future__ import annotations
 from dataclasses import dataclass
 from datetime import datetime
 
+from clickhouse_byoc.contract.conditions import ConditionStatus
 from clickhouse_byoc.contract.documents import UNKNOWN, ReadOnlyDocument
-from clickhouse_byoc.contract.keeper_recovery import Recovery, recovery_from
+from clickhouse_byoc.contract.keeper_ensemble import MemberStatus
+from clickhouse_byoc.contract.keeper_recovery import Recovery
 from clickhouse_byoc.contract.model import Warehouse
 from clickhouse_byoc.contract.moments import optional_moment
 from clickhouse_byoc.contract.objects import requested_warehouse
-from clickhouse_byoc.contract.packed_parts import FIRST_VERSION, can_pack_parts, reads_packed_parts
+from clickhouse_byoc.contract.packed_parts import FIRST_VERSION, reads_packed_parts
 from clickhouse_byoc.contract.problems import Problem, problems_in
 from clickhouse_byoc.contract.unreadable import parser
-from clickhouse_byoc.operations.services.view import ConditionView, conditions_of
+from clickhouse_byoc.contract.warehouse_spec import can_pack_parts
+from clickhouse_byoc.contract.warehouse_status import EncryptionStatus, warehouse_status_of
 
 NOT_HEARD = "the controller has not seen the change yet"
-
-
-@dataclass(frozen=True, kw_only=True)
-class KeeperMemberView:
-    member: int
-    state: str
-    ready: bool
-    since: datetime | None
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -45,13 +40,13 @@ class WarehouseView:
     """Number of existing data keys; None if the warehouse is not encrypted."""
     kms_keys: tuple[str, ...]
     created_at: datetime | None
-    conditions: tuple[ConditionView, ...] = ()
+    conditions: tuple[ConditionStatus, ...] = ()
     problems: tuple[Problem, ...] = ()
     heard: bool = False
     """True if the controller has seen the latest spec."""
     keeper_change: str = ""
     """The current change of the Keeper members; empty if there is none."""
-    members: tuple[KeeperMemberView, ...] = ()
+    members: tuple[MemberStatus, ...] = ()
     keeper_data_lost: bool = False
     recovery: Recovery | None = None
     seeding: bool = False
@@ -76,51 +71,41 @@ class WarehouseView:
 @parser
 def warehouse_view(document: ReadOnlyDocument) -> WarehouseView:
     warehouse = requested_warehouse(document)
-    status: ReadOnlyDocument = document.get("status") or {}
-    keeper: ReadOnlyDocument = status.get("keeper") or {}
-    storage: ReadOnlyDocument = status.get("storage") or {}
-    encryption: ReadOnlyDocument = status.get("encryption") or {}
-    conditions = conditions_of(status)
+    status = warehouse_status_of(document)
+    keeper, conditions = status.keeper, status.conditions
+    encryption = status.encryption or EncryptionStatus()
     return WarehouseView(
         name=warehouse.name,
         namespace=warehouse.namespace,
-        phase="Deleting" if warehouse.deleting else status.get("phase", UNKNOWN),
-        version=status.get("version") or warehouse.version or UNKNOWN,
+        phase="Deleting" if warehouse.deleting else status.phase or UNKNOWN,
+        version=status.version or warehouse.version or UNKNOWN,
         profile=warehouse.profile,
-        shared_bytes=storage.get("sharedBytes"),
-        production=storage.get("production"),
+        shared_bytes=status.storage.shared_bytes,
+        production=status.storage.production,
         seeding=warehouse.seeding,
         packed_parts=warehouse.packed_parts,
-        advice=advice_for(warehouse, status.get("image", ""), conditions),
+        advice=advice_for(warehouse, status.image, conditions),
         disk=warehouse.disk.value,
-        keeper_ready=keeper.get("ready"),
-        keeper_members=keeper.get("members", warehouse.keeper.replicas),
-        services=status.get("services"),
+        keeper_ready=keeper.ready,
+        keeper_members=keeper.members or warehouse.keeper.replicas,
+        services=status.services,
         data_retention=warehouse.retention.value,
-        credentials_secret=status.get("credentialsSecret") or warehouse.secret_name,
-        data_keys=encryption.get("dataKeys", 0) if warehouse.encryption else None,
-        kms_keys=tuple(encryption.get("kmsKeyArns") or ()),
+        credentials_secret=status.credentials_secret or warehouse.secret_name,
+        data_keys=encryption.data_keys if warehouse.encryption else None,
+        kms_keys=encryption.kms_key_arns,
         created_at=optional_moment(document["metadata"].get("creationTimestamp")),
         conditions=conditions,
         problems=problems_in(status),
-        keeper_data_lost=keeper.get("dataLost", False),
-        recovery=recovery_from(status.get("recovery")),
+        keeper_data_lost=keeper.data_lost,
+        recovery=status.recovery,
         heard=is_observed(document),
         keeper_change=keeper_change(conditions),
-        members=tuple(
-            KeeperMemberView(
-                member=row["member"],
-                state=row["state"],
-                ready=row.get("ready", False),
-                since=optional_moment(row.get("since")),
-            )
-            for row in keeper.get("ensemble") or ()
-        ),
+        members=keeper.ensemble,
     )
 
 
 def advice_for(
-    warehouse: Warehouse, image: str, conditions: tuple[ConditionView, ...]
+    warehouse: Warehouse, image: str, conditions: tuple[ConditionStatus, ...]
 ) -> tuple[str, ...]:
     if warehouse.packed_parts:
         return tuple(
@@ -137,11 +122,11 @@ def advice_for(
 
 def is_observed(document: ReadOnlyDocument) -> bool:
     """Returns whether the controller has seen the latest spec."""
-    seen: int = (document.get("status") or {}).get("observedGeneration", 0)
+    seen = warehouse_status_of(document).observed_generation
     return seen >= int(document["metadata"].get("generation", 1))
 
 
-def keeper_change(conditions: tuple[ConditionView, ...]) -> str:
+def keeper_change(conditions: tuple[ConditionStatus, ...]) -> str:
     sized = next((each for each in conditions if each.type == "KeeperSized"), None)
     if sized is None or sized.status == "True":
         return ""

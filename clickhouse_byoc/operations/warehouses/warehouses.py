@@ -15,8 +15,8 @@ from clickhouse_byoc.contract.names import FACTS, GROUP, NAMESPACE, SYSTEM_NAMES
 from clickhouse_byoc.contract.new_warehouse import new_warehouse_spec
 from clickhouse_byoc.contract.objects import warehouse_from
 from clickhouse_byoc.contract.schemas.defaults import field_of
-from clickhouse_byoc.contract.schemas.warehouse import MAX_DATA_KEYS, SPEC
 from clickhouse_byoc.contract.unreadable import parse_readable
+from clickhouse_byoc.contract.warehouse_spec import MAX_DATA_KEYS, SPEC
 from clickhouse_byoc.errors import InvalidRequestError, NotFoundError, OperationError
 from clickhouse_byoc.operations.cluster import CONFIG_MAP, SECRET, SERVICE, WAREHOUSE, Cluster
 from clickhouse_byoc.operations.existing_objects import existing_object

@@ -14,7 +14,7 @@ from uuid import UUID
 from fastapi import APIRouter, Response
 from pydantic import Field
 
-from clickhouse_byoc.access.policy import Mode
+from clickhouse_byoc.contract.access_policy import Mode
 from clickhouse_byoc.contract.access_scopes import Scope
 from clickhouse_byoc.contract.names import ACCESS_APPROVERS, ACCESS_REQUESTERS
 from clickhouse_byoc.errors import OperationError

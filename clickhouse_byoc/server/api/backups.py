@@ -10,12 +10,14 @@ from uuid import UUID
 from fastapi import APIRouter, Response
 from pydantic import Field, field_validator
 
-from clickhouse_byoc.contract.backup import BackupPhase, BackupPlan
-from clickhouse_byoc.contract.backup_record import backup_from, plan_from, requested_backup
+from clickhouse_byoc.contract.backup import BackupPhase
+from clickhouse_byoc.contract.backup_plan import BackupPlan
+from clickhouse_byoc.contract.backup_record import backup_from, requested_backup
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.limits import PERIOD_HOURS, PERIOD_HOURS_WITH_START, RETENTION_HOURS
-from clickhouse_byoc.contract.moments import optional_moment
+from clickhouse_byoc.contract.schemas.records import read
 from clickhouse_byoc.contract.unreadable import parse_readable
+from clickhouse_byoc.contract.warehouse_status import warehouse_status_of
 from clickhouse_byoc.operations.backups.backups import Backups
 from clickhouse_byoc.operations.backups.view import BackupView, backup_view
 from clickhouse_byoc.operations.cluster import BACKUP
@@ -137,8 +139,7 @@ def configuration(
     access: Annotated[ServiceAccess, on_service(Permission.VIEW_BACKUPS)],
 ) -> Response:
     plan = access.service.warehouse_spec.backup
-    status = (access.service.warehouse or {}).get("status") or {}
-    next_at = optional_moment((status.get("backups") or {}).get("nextAt"))
+    next_at = warehouse_status_of(access.service.warehouse).backups.next_at
     return success(
         access.request, configuration_document(section_of(plan)) | {"nextBackupAt": next_at}
     )
@@ -260,7 +261,7 @@ def section_of(plan: BackupPlan) -> dict[str, Any]:
 
 
 def configuration_document(section: Mapping[str, Any]) -> dict[str, Any]:
-    plan = plan_from(section)
+    plan = read(BackupPlan, section)
     return {
         "backupPeriodInHours": int(plan.period.total_seconds() // 3600),
         "backupRetentionPeriodInHours": plan.retention_hours,

@@ -10,7 +10,7 @@ from fastapi import APIRouter, Query, Response
 from pydantic import Field, model_validator
 from sqlalchemy import select
 
-from clickhouse_byoc.contract.model import KeeperSize
+from clickhouse_byoc.contract.warehouse_spec import KeeperSize
 from clickhouse_byoc.costs.estimates import (
     NEW_VOLUME,
     HourlyCost,

@@ -292,7 +292,7 @@ def service_labels(access: OrganizationAccess, service: KnownService) -> Service
         service_id=uid_of(service.document),
         name=service.spec.shown_name,
         state=state_of(state_inputs(service.spec, service.status)),
-        version=".".join(str(service.status.get("version", "")).split(".")[:2]),
+        version=".".join(service.status.version.split(".")[:2]),
     )
 
 

@@ -10,11 +10,11 @@ from clickhouse_byoc.collector.layout import has_pointers
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.names import COLLECT
 from clickhouse_byoc.contract.objects import requested_warehouse
+from clickhouse_byoc.contract.schemas.records import write
 from clickhouse_byoc.contract.storage import (
     Garbage,
     recorded_storage,
     report_document,
-    sweep_document,
 )
 from clickhouse_byoc.operations.cluster import WAREHOUSE
 from clickhouse_byoc.operations.warehouses.storage import (
@@ -94,7 +94,7 @@ def storage_document(document: Document) -> dict[str, Any]:
         "seeding": warehouse.seeding,
         "garbage": warehouse.garbage.value if has_pointers(warehouse) else None,
         "report": report_document(status.report) if status.report else None,
-        "lastSweep": sweep_document(status.last_sweep),
+        "lastSweep": write(status.last_sweep) if status.last_sweep else None,
         "pass": describe_pass(status) or None,
         "nextPassAt": status.next_at,
     }

@@ -8,6 +8,7 @@ import time
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
+from functools import cached_property
 from uuid import UUID
 
 import structlog
@@ -17,6 +18,7 @@ from sqlalchemy.exc import SQLAlchemyError
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.model import Service, Warehouse
 from clickhouse_byoc.contract.objects import requested_warehouse, service_from
+from clickhouse_byoc.contract.service_status import ServiceStatus, service_status_of
 from clickhouse_byoc.errors import UnreachableError
 from clickhouse_byoc.operations.cluster import SERVICE, WAREHOUSE, Cluster
 from clickhouse_byoc.server.api.problems import ApiError, Problem
@@ -56,9 +58,9 @@ class KnownService:
     def name(self) -> str:
         return self.spec.name
 
-    @property
-    def status(self) -> Document:
-        return self.document.get("status") or {}
+    @cached_property
+    def status(self) -> ServiceStatus:
+        return service_status_of(self.document)
 
     @property
     def warehouse_name(self) -> str:

@@ -4,8 +4,12 @@ from __future__ import annotations
 
 from typing import Any
 
-from clickhouse_byoc.contract.pipes import schema
-from clickhouse_byoc.contract.pipes.model import BucketAuthentication, KafkaAuthentication
+from clickhouse_byoc.contract.pipes.sources import (
+    BUCKET_FORMATS,
+    KAFKA_FORMATS,
+    BucketAuthentication,
+    KafkaAuthentication,
+)
 from clickhouse_byoc.operations.clouds import cloud_named
 from clickhouse_byoc.server.console.forms import Form, number
 from clickhouse_byoc.server.console.public_api import RefusedError
@@ -31,8 +35,8 @@ def bucket_logins(cloud: str) -> list[tuple[str, str]]:
 
 
 CHOICES: dict[str, Any] = {
-    "bucket_formats": [(each, each) for each in schema.BUCKET_FORMATS],
-    "kafka_formats": [(each, each) for each in schema.KAFKA_FORMATS if each != "AvroConfluent"],
+    "bucket_formats": [(each, each) for each in BUCKET_FORMATS],
+    "kafka_formats": [(each, each) for each in KAFKA_FORMATS if each != "AvroConfluent"],
     "bucket_logins": bucket_logins,
     "kafka_logins": [
         (KafkaAuthentication.SCRAM_512, "SCRAM-SHA-512"),

@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 from clickhouse_byoc.contract.documents import Document, ReadOnlyDocument
-from clickhouse_byoc.contract.pipes.model import KafkaSource, Pipe, SourceKind
+from clickhouse_byoc.contract.pipes.model import Pipe
 from clickhouse_byoc.contract.pipes.objects import pipe_from
 from clickhouse_byoc.contract.pipes.sections import sections_of
-from clickhouse_byoc.contract.pipes.status import FIGURES, PipePhase
+from clickhouse_byoc.contract.pipes.sources import KafkaSource, SourceKind
+from clickhouse_byoc.contract.pipes.status import PipePhase
+from clickhouse_byoc.contract.schemas.records import write
 from clickhouse_byoc.server.pipes.sources import api_source
 
 DEFAULT_SCALING = {"replicas": 1, "replicaCpuMillicores": 125, "replicaMemoryGb": 0.5}
@@ -70,7 +72,7 @@ def progress_document(pipe: Pipe) -> Document:
     said = {"reason": status.reason or None, "message": status.message or None}
     return {
         **(said if pipe.is_current or pipe.deleting else {}),
-        **{name: getattr(status.figures, ours) for ours, (name, _) in FIGURES.items()},
+        **write(status.figures),
         "badFiles": [{"path": each.path, "error": each.error} for each in status.bad_files] or None,
         "deleting": pipe.deleting or None,
     }

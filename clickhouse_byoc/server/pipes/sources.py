@@ -8,9 +8,13 @@ from __future__ import annotations
 from typing import Any
 
 from clickhouse_byoc.contract.documents import Document, ReadOnlyDocument
-from clickhouse_byoc.contract.pipes import schema
-from clickhouse_byoc.contract.pipes.model import BLOB_SCHEME, KafkaAuthentication, SourceKind
 from clickhouse_byoc.contract.pipes.sections import PipeSections
+from clickhouse_byoc.contract.pipes.sources import (
+    BLOB_SCHEME,
+    SOURCE,
+    KafkaAuthentication,
+    SourceKind,
+)
 from clickhouse_byoc.contract.schemas.defaults import with_defaults
 from clickhouse_byoc.contract.schemas.parts import Schema
 from clickhouse_byoc.errors import InvalidRequestError
@@ -37,7 +41,7 @@ def object_source(source: ReadOnlyDocument) -> Document:
         fields |= kafka_fields(fields)
     if kind is SourceKind.BUCKET:
         fields |= blob_fields(fields)
-    known: Document = known_fields(schema.SOURCE, {kind.value: fields})
+    known: Document = known_fields(SOURCE, {kind.value: fields})
     return known
 
 
@@ -83,7 +87,7 @@ def known_fields(of: Schema, value: Any) -> Any:
 def api_source(sections: PipeSections) -> Document:
     """Terraform expects exactly what it has sent. That is the answer until the object is changed in
     another way."""
-    [(kind, fields)] = known_fields(schema.SOURCE, sections.source).items()
+    [(kind, fields)] = known_fields(SOURCE, sections.source).items()
     sent = sections.sent_source
     shown = without_commands(fields)
     if sent and without_commands(object_source(sent).get(kind, {})) == shown:

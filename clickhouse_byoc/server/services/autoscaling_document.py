@@ -5,10 +5,11 @@ from __future__ import annotations
 from dataclasses import replace
 from datetime import datetime
 
-from clickhouse_byoc.contract.documents import Document, ReadOnlyDocument
+from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.limits import UNIT_GIB
 from clickhouse_byoc.contract.model import Service
-from clickhouse_byoc.contract.moments import optional_moment
+from clickhouse_byoc.contract.recommendation import SizeRecommendation
+from clickhouse_byoc.contract.scaling_state import Memory
 from clickhouse_byoc.costs.estimates import cost_of_service, size_of
 from clickhouse_byoc.costs.prices import CloudRates, Rates
 from clickhouse_byoc.operations.services.estimates import duration_of_new_replicas
@@ -27,12 +28,12 @@ def autoscaling_document(
 ) -> Document:
     """Without the cloud's rates, sizes have no price."""
     spec, status = service.spec, service.status
-    recommendation, kept = status.get("recommendation") or {}, status.get("scaling") or {}
+    recommendation, kept = status.recommendation, status.scaling
     current = spec.replicas, spec.size.memory_gib
     recommended = recommended_shape(spec, recommendation)
-    held_until = optional_moment(kept.get("heldUntil"))
+    held_until = kept.held.until
     return {
-        "mode": recommendation.get("mode") or spec.autoscaling.mode.value,
+        "mode": recommendation.mode if recommendation else spec.autoscaling.mode.value,
         "decision": decision_document(service) if recommendation else None,
         "heldUntil": held_until if held_until and held_until > now else None,
         "nextScheduled": next_scheduled(spec, kept, now),
@@ -50,10 +51,10 @@ def autoscaling_document(
     }
 
 
-def recommended_shape(service: Service, recommendation: ReadOnlyDocument) -> Shape | None:
+def recommended_shape(service: Service, recommendation: SizeRecommendation | None) -> Shape | None:
     if not recommendation:
         return None
-    return recommendation.get("replicas") or service.replicas, recommendation["units"] * UNIT_GIB
+    return recommendation.replicas or service.replicas, recommendation.units * UNIT_GIB
 
 
 def allowed_shapes(service: Service) -> list[Shape]:
@@ -105,17 +106,17 @@ def figure_document(figure: Figure) -> Document:
     }
 
 
-def next_scheduled(service: Service, kept: ReadOnlyDocument, now: datetime) -> Document | None:
+def next_scheduled(service: Service, kept: Memory, now: datetime) -> Document | None:
     """The end of the active rule, or the start of the next one."""
     coming = next_occurrence([entry_for(each) for each in service.schedule], now)
-    ends = optional_moment(kept.get("ruleEnds"))
+    ends = kept.rule_ends
     if ends and ends > now and (coming is None or ends < coming.begins):
         return {
-            "name": kept.get("rule", ""),
+            "name": kept.rule,
             "at": ends,
             "ends": True,
-            "replicas": kept.get("replicasBefore"),
-            "memoryGb": kept.get("gibBefore"),
+            "replicas": kept.replicas_before,
+            "memoryGb": kept.units_before and kept.units_before * UNIT_GIB,
         }
     if coming is None:
         return None

@@ -6,14 +6,14 @@ the previous ones in the status. The API calls the latter the base.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from dataclasses import asdict, dataclass
 from datetime import timedelta
-from typing import Any
 from uuid import UUID, uuid5
 
-from clickhouse_byoc.contract.documents import Document, ReadOnlyDocument
+from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.model import Service
+from clickhouse_byoc.contract.scaling_state import Memory
+from clickhouse_byoc.contract.service_status import ServiceStatus
 from clickhouse_byoc.operations.services.estimates import Duration
 from clickhouse_byoc.operations.services.weekly_schedule import WeeklyEntry, weekly_entry
 
@@ -33,10 +33,10 @@ class Sizes:
     idle_minutes: int
 
 
-def base_sizes(service: Service, status: ReadOnlyDocument) -> Sizes:
+def base_sizes(service: Service, status: ServiceStatus) -> Sizes:
     """Returns the sizes that apply while no entry of the schedule is active."""
     band = service.autoscaling.horizontal
-    replicas = active_rule(status).get("replicasBefore") or service.replicas
+    replicas = active_rule(status).replicas_before or service.replicas
     return Sizes(
         mode=HORIZONTAL if band else VERTICAL,
         min_gib=service.smallest.memory_gib,
@@ -48,13 +48,12 @@ def base_sizes(service: Service, status: ReadOnlyDocument) -> Sizes:
     )
 
 
-def active_rule(status: ReadOnlyDocument) -> Mapping[str, Any]:
-    """The state kept for the active rule; empty if none is active."""
-    kept: Mapping[str, Any] = status.get("scaling") or {}
-    return kept if kept.get("ruleEnds") else {}
+def active_rule(status: ServiceStatus) -> Memory:
+    """Returns the state that is kept for the active rule; an empty one if none is active."""
+    return status.scaling if status.scaling.rule_ends else Memory()
 
 
-def scaling_fields(service: Service, status: ReadOnlyDocument) -> Document:
+def scaling_fields(service: Service, status: ServiceStatus) -> Document:
     """The part of a service's document that is about its size."""
     base = base_sizes(service, status)
     fields: Document = {
@@ -78,9 +77,9 @@ def scaling_fields(service: Service, status: ReadOnlyDocument) -> Document:
     return fields
 
 
-def current_scaling(service: Service, status: ReadOnlyDocument, base: Sizes) -> Document:
+def current_scaling(service: Service, status: ServiceStatus, base: Sizes) -> Document:
     rule, asked = active_rule(status), service.asked_size
-    entry = next((each for each in entries_of(service) if each.name == rule.get("rule")), None)
+    entry = next((each for each in entries_of(service) if each.name == rule.rule), None)
     gib = asked.memory_gib if entry and entry.memory_gib and asked else None
     replicas = service.replicas if entry and entry.replicas else None
     found = {
@@ -100,8 +99,8 @@ def duration_document(duration: Duration) -> Document:
     return asdict(duration)
 
 
-def schedule_document(service: Service, status: ReadOnlyDocument) -> Document:
-    base, active = base_sizes(service, status), active_rule(status).get("rule")
+def schedule_document(service: Service, status: ServiceStatus) -> Document:
+    base, active = base_sizes(service, status), active_rule(status).rule
     entries = entries_of(service)
     found: Document = {
         "entries": [entry_document(service, each, base, active) for each in entries],
@@ -120,9 +119,7 @@ def schedule_document(service: Service, status: ReadOnlyDocument) -> Document:
     return found
 
 
-def entry_document(
-    service: Service, entry: WeeklyEntry, base: Sizes, active: str | None
-) -> Document:
+def entry_document(service: Service, entry: WeeklyEntry, base: Sizes, active: str) -> Document:
     found: Document = {
         "id": entry_id(service, entry.name),
         "name": entry.name,
@@ -143,6 +140,6 @@ def entries_of(service: Service) -> list[WeeklyEntry]:
     return [weekly_entry(each) for each in service.schedule]
 
 
-def entry_id(service: Service, name: str | None) -> str:
+def entry_id(service: Service, name: str) -> str:
     """The id stays the same when the schedule is replaced."""
-    return str(uuid5(UUID(service.uid), name or ""))
+    return str(uuid5(UUID(service.uid), name))

@@ -2,14 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
-from typing import Any
+from collections.abc import Iterator
 
 from clickhouse_byoc.contract.documents import Document
-from clickhouse_byoc.contract.model import Retention, Service
+from clickhouse_byoc.contract.model import Service
 from clickhouse_byoc.contract.mysql import MYSQL_ENDPOINT, mysql_user
 from clickhouse_byoc.contract.objects import requested_warehouse, service_from
 from clickhouse_byoc.contract.ports import MYSQL_TLS_PORT
+from clickhouse_byoc.contract.service_status import ServiceStatus, service_status_of
+from clickhouse_byoc.contract.warehouse_spec import Retention
+from clickhouse_byoc.contract.warehouse_status import warehouse_status_of
 from clickhouse_byoc.operations.services.allowlist import shown_networks
 from clickhouse_byoc.operations.services.view import service_view
 from clickhouse_byoc.operations.warehouses.bucket_role import server_role
@@ -35,7 +37,7 @@ def service_document(
 ) -> Document:
     """Fields without a value are left out."""
     spec, shared = service_from(service), requested_warehouse(warehouse or {})
-    status: Document = service.get("status") or {}
+    status = service_status_of(service)
     state = state_of(state_inputs(spec, status))
     place = Place(
         name=infrastructure.deployment,
@@ -53,7 +55,7 @@ def service_document(
         "state": state.value,
         "progress": progress_document(spec, service_view(service), state),
         "restore": restore_document(warehouse) if warehouse and shared.restore_from else None,
-        "clickhouseVersion": status.get("version"),
+        "clickhouseVersion": status.version or None,
         "endpoints": [*endpoints(status), *mysql_endpoint(spec, status)],
         "mysqlEnabled": spec.mysql,  # not in the cloud's API: known before there are endpoints
         "createdAt": service["metadata"]["creationTimestamp"],
@@ -78,25 +80,25 @@ def service_document(
     return {name: value for name, value in found.items() if value is not None}
 
 
-def endpoints(status: Mapping[str, Any]) -> Iterator[Document]:
+def endpoints(status: ServiceStatus) -> Iterator[Document]:
     """Yields one endpoint for each protocol. Clients use the first that fits."""
-    found = {each["name"]: each for each in status.get("endpoints") or ()}
+    found = {each.name: each for each in status.endpoints}
     shown = set()
     for name, protocol in PROTOCOLS.items():
         if name in found and protocol not in shown:
             shown.add(protocol)
             yield {
                 "protocol": protocol,
-                "host": found[name]["host"],
-                "port": found[name]["port"],
+                "host": found[name].host,
+                "port": found[name].port,
                 "username": "default",
             }
 
 
-def mysql_endpoint(service: Service, status: Mapping[str, Any]) -> Iterator[Document]:
+def mysql_endpoint(service: Service, status: ServiceStatus) -> Iterator[Document]:
     """Reflects a change at once, because the Terraform provider reads it back to see the switch."""
-    hosts = {each["name"]: each["host"] for each in status.get("endpoints") or ()}
-    is_current = status.get("observedGeneration", 0) >= service.generation
+    hosts = {each.name: each.host for each in status.endpoints}
+    is_current = status.observed_generation >= service.generation
     host = hosts.get(MYSQL_ENDPOINT if is_current else "ingress-https")
     if service.mysql and host:
         user = mysql_user(service.name)
@@ -104,4 +106,4 @@ def mysql_endpoint(service: Service, status: Mapping[str, Any]) -> Iterator[Docu
 
 
 def has_several_services(warehouse: Document | None) -> bool:
-    return int(((warehouse or {}).get("status") or {}).get("services", 0)) > 1
+    return (warehouse_status_of(warehouse).services or 0) > 1

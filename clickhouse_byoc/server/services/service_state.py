@@ -2,14 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from dataclasses import dataclass
 from enum import StrEnum
-from typing import Any
 
 from clickhouse_byoc.contract.model import Service
+from clickhouse_byoc.contract.service_status import Phase, ServiceStatus
 from clickhouse_byoc.warehouses.admission import Refusal
-from clickhouse_byoc.warehouses.lifecycle.phases import RESTORE_FAILED, Phase
+from clickhouse_byoc.warehouses.lifecycle.phases import RESTORE_FAILED
 
 
 class ServiceState(StrEnum):
@@ -69,34 +68,25 @@ def state_of(signs: StateInputs) -> ServiceState:
     return ServiceState.RUNNING
 
 
-def state_inputs(service: Service, status: Mapping[str, Any]) -> StateInputs:
-    wake = service.requests.wake
+def state_inputs(service: Service, status: ServiceStatus) -> StateInputs:
+    accepted = status.condition("Accepted")
     return StateInputs(
-        phase=phase_from(status.get("phase")),
+        phase=phase_from(status.phase),
         deleting=service.deleting,
         stop_wanted=service.stop_wanted,
-        wake_wanted=bool(wake) and wake != (status.get("idle") or {}).get("wakeSeen"),
+        wake_wanted=status.idle.called(service.requests),
         sleeps=service.idle.enabled,
-        ready_replicas=status.get("readyReplicas") or 0,
-        refusal=refusal_in(status),
-        restore_failed=any(
-            c.get("reason") == RESTORE_FAILED for c in status.get("conditions") or ()
-        ),
+        ready_replicas=status.ready_replicas or 0,
+        refusal=accepted.reason if accepted and accepted.status == "False" else "",
+        restore_failed=any(each.reason == RESTORE_FAILED for each in status.conditions),
     )
 
 
-def phase_from(text: str | None) -> Phase | None:
+def phase_from(text: str) -> Phase | None:
     """A phase of a newer release counts as degraded, so that the ready replicas decide."""
     if not text:
         return None
     return Phase(text) if text in tuple(Phase) else Phase.DEGRADED
-
-
-def refusal_in(status: Mapping[str, Any]) -> str:
-    for each in status.get("conditions") or ():
-        if each["type"] == "Accepted" and each["status"] == "False":
-            return str(each.get("reason", ""))
-    return ""
 
 
 CAN_BE_DELETED = frozenset(

@@ -9,14 +9,14 @@ from pydantic.alias_generators import to_camel
 
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.limits import UNIT_GIB
-from clickhouse_byoc.contract.moments import moment_from
 from clickhouse_byoc.contract.problems import problems_in
+from clickhouse_byoc.contract.service_status import ReplicaStatus, ServiceStatus
+from clickhouse_byoc.contract.warehouse_status import warehouse_status_of
 from clickhouse_byoc.operations.services.estimates import duration_of_new_replicas
-from clickhouse_byoc.operations.services.view import ReplicaView, service_view
+from clickhouse_byoc.operations.services.view import service_view
 from clickhouse_byoc.server.clusters.clusters import KnownService
 from clickhouse_byoc.server.services.rendered_services import RenderedService
 from clickhouse_byoc.server.services.scaling_document import duration_document
-from clickhouse_byoc.warehouses.lifecycle.data_status import data_from
 
 MEMBER_FIELDS = ("id", "name", "state", "isPrimary", "isReadonly", "progress")
 
@@ -28,11 +28,11 @@ def status_document(service: KnownService, members: Iterable[RenderedService]) -
     asleep, pending = view.condition("Asleep"), view.condition("UpToDate")
     return {
         "phase": view.phase,
-        "since": status.get("since"),
+        "since": status.since,
         "replicas": [replica_document(each) for each in view.replicas],
         "lastChange": last_change(status),
         "newReplicas": duration_document(duration) if duration else None,
-        "lastStartSeconds": status.get("lastStartSeconds"),
+        "lastStartSeconds": status.last_start_seconds,
         "awakeReason": asleep.reason if asleep and asleep.status == "False" else None,
         "pendingUpdate": pending.message if pending and pending.status == "False" else None,
         "problems": problem_documents(service),
@@ -43,7 +43,7 @@ def status_document(service: KnownService, members: Iterable[RenderedService]) -
 
 def problem_documents(service: KnownService) -> list[Document]:
     """Returns the service's problems, then its warehouse's. Start-up waits count as progress."""
-    statuses = (service.status, (service.warehouse or {}).get("status") or {})
+    statuses = (service.status, warehouse_status_of(service.warehouse))
     found = (each for status in statuses for each in problems_in(status) if not each.starting)
     return [
         {"condition": each.condition, "reason": each.reason, "message": each.message}
@@ -51,7 +51,7 @@ def problem_documents(service: KnownService) -> list[Document]:
     ]
 
 
-def replica_document(replica: ReplicaView) -> Document:
+def replica_document(replica: ReplicaStatus) -> Document:
     gib, copy = replica.memory_gib, replica.copy
     return {
         "id": replica.rid,
@@ -66,24 +66,20 @@ def replica_document(replica: ReplicaView) -> Document:
     }
 
 
-def last_change(status: Document) -> Document | None:
+def last_change(status: ServiceStatus) -> Document | None:
     """Returns None unless the service has been ready ever since the change began.
 
     A wake-up or a recovery continues the operation before it, whose times then mean nothing.
     """
-    op = status.get("op") or {}
-    ready = (each for each in status.get("conditions") or () if each["type"] == "Ready")
-    ready_since = next((c.get("lastTransitionTime") for c in ready if c["status"] == "True"), None)
-    if not (ready_since and op.get("started") and op.get("finished")):
+    op, ready = status.op, status.condition("Ready")
+    ready_since = ready.last_transition_time if ready and ready.status == "True" else None
+    if not (ready_since and op and op.started and op.finished) or ready_since > op.started:
         return None
-    started, ended = moment_from(op["started"]), moment_from(op["finished"])
-    if moment_from(ready_since) > started:
-        return None
-    return {"seconds": (ended - started).total_seconds(), "endedAt": ended}
+    return {"seconds": (op.finished - op.started).total_seconds(), "endedAt": op.finished}
 
 
 def warehouse_document(service: KnownService, members: Iterable[RenderedService]) -> Document:
-    data = data_from((service.warehouse or {}).get("status") or {})
+    data = warehouse_status_of(service.warehouse).data
     ordered = sorted(members, key=lambda each: (not each.spec.is_primary, each.spec.shown_name))
     return {
         "name": service.warehouse_name,

@@ -10,16 +10,17 @@ from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from typing import Any
 
-from clickhouse_byoc.contract.backup import Backup, Place
+from clickhouse_byoc.contract.backup import Backup
+from clickhouse_byoc.contract.backup_plan import Place
 from clickhouse_byoc.contract.backup_record import (
     backup_document,
     backup_from,
     backup_status,
-    place_status,
 )
 from clickhouse_byoc.contract.model import Deployment, Warehouse
 from clickhouse_byoc.contract.moments import optional_text
 from clickhouse_byoc.contract.names import FOUND_IN
+from clickhouse_byoc.contract.schemas.records import write
 from clickhouse_byoc.contract.separation import SEPARATE_PREFIX, SHARED_PREFIX, account_prefix
 from clickhouse_byoc.errors import UnreadableObjectError
 from clickhouse_byoc.warehouses.backups.storage import backup_place
@@ -70,7 +71,7 @@ def recorded_backup(
         record = json.loads(content)
         if record["deployment"] != identity_of(deployment) or record["keepFiles"]:
             return None
-        status = record["status"] | {"place": place_status(place)}
+        status = record["status"] | {"place": write(place)}
         document = backup_document(record["name"], namespace, record["spec"])
         document["metadata"]["creationTimestamp"] = status["startedAt"]
         backup = backup_from(document | {"status": status})

@@ -3,7 +3,8 @@
 from collections.abc import Iterable, Mapping
 from datetime import datetime
 
-from clickhouse_byoc.contract.backup import Backup, Place, RequestedType
+from clickhouse_byoc.contract.backup import Backup, RequestedType
+from clickhouse_byoc.contract.backup_plan import Place
 from clickhouse_byoc.warehouses.backups.limits import BackupLimits
 
 

@@ -6,14 +6,8 @@ from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 from enum import StrEnum
 
-from clickhouse_byoc.contract.backup import (
-    Backup,
-    BackupPhase,
-    BackupPlan,
-    BackupReason,
-    BackupType,
-    Place,
-)
+from clickhouse_byoc.contract.backup import Backup, BackupPhase, BackupReason, BackupType
+from clickhouse_byoc.contract.backup_plan import BackupPlan, Place
 from clickhouse_byoc.warehouses.backups.chain import choose_base
 from clickhouse_byoc.warehouses.backups.completeness import describe_unapplied
 from clickhouse_byoc.warehouses.backups.limits import BackupLimits

@@ -28,8 +28,8 @@ def choose(asked: RestoreFrom, backups: Iterable[Backup]) -> Restore:
         return Restore(
             phase=RestorePhase.CHOSEN,
             reason=RestoreReason.CHOSEN,
-            place=asked.location,
-            path=asked.path,
+            place=asked.location.place,
+            path=asked.location.path,
         )
     by_name = {backup.name: backup for backup in backups}
     if asked.backup:

@@ -4,7 +4,8 @@ from dataclasses import replace
 
 from clickhouse_byoc.contract.model import Warehouse
 from clickhouse_byoc.contract.restore import Restore, RestorePhase
-from clickhouse_byoc.warehouses.lifecycle.phases import RESTORE_FAILED, Phase
+from clickhouse_byoc.contract.service_status import Phase
+from clickhouse_byoc.warehouses.lifecycle.phases import RESTORE_FAILED
 from clickhouse_byoc.warehouses.lifecycle.status import Condition
 
 SERVING = (Phase.RUNNING, Phase.SCALING)

@@ -3,7 +3,8 @@
 from collections.abc import Iterable
 from datetime import datetime, timedelta
 
-from clickhouse_byoc.contract.backup import DAY, Backup, BackupPlan, Trigger
+from clickhouse_byoc.contract.backup import Backup, Trigger
+from clickhouse_byoc.contract.backup_plan import DAY, BackupPlan
 
 FIRST_BACKUP_AFTER = timedelta(minutes=55)
 """A new warehouse has its first tables by then, and does not go a whole period without a backup."""

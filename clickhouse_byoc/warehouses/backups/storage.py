@@ -2,7 +2,7 @@
 
 from collections.abc import Mapping
 
-from clickhouse_byoc.contract.backup import Place
+from clickhouse_byoc.contract.backup_plan import Place
 from clickhouse_byoc.contract.model import Deployment, Warehouse
 from clickhouse_byoc.contract.server_cloud import FromEnv, ObjectStorage
 from clickhouse_byoc.warehouses.backups.external_id import EXTERNAL_ID, role_secret_name

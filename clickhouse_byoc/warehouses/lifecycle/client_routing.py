@@ -3,15 +3,15 @@
 import hashlib
 from collections.abc import Sequence
 
-from clickhouse_byoc.contract.model import Desired, Front, Service
+from clickhouse_byoc.contract.model import Front, Service
 from clickhouse_byoc.contract.ports import (
     ACTIVATOR_PORTS_PER_SERVICE,
     FIRST_ACTIVATOR_PORT,
     LAST_ACTIVATOR_PORT,
 )
+from clickhouse_byoc.contract.service_spec import Desired
+from clickhouse_byoc.contract.service_status import IdleMemory, Phase
 from clickhouse_byoc.warehouses.admission import is_older
-from clickhouse_byoc.warehouses.lifecycle.idle_state import IdleMemory
-from clickhouse_byoc.warehouses.lifecycle.phases import Phase
 
 
 def front_of(

@@ -4,6 +4,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from clickhouse_byoc.contract.model import Service, Warehouse
+from clickhouse_byoc.contract.service_status import Phase
 from clickhouse_byoc.scaling.replicas import (
     ObservedReplicas,
     PodPhase,
@@ -13,7 +14,6 @@ from clickhouse_byoc.scaling.replicas import (
 )
 from clickhouse_byoc.scaling.selection import capacity
 from clickhouse_byoc.scaling.steps import Step
-from clickhouse_byoc.warehouses.lifecycle.phases import Phase
 from clickhouse_byoc.warehouses.lifecycle.status import Condition
 from clickhouse_byoc.warehouses.server.write_check import enlarge_command
 

@@ -4,10 +4,11 @@ from datetime import datetime
 
 from clickhouse_byoc.contract.model import Warehouse
 from clickhouse_byoc.contract.moments import moment_text
+from clickhouse_byoc.contract.service_status import Phase
 from clickhouse_byoc.scaling.renewal import defer, deferred_replicas, is_due
 from clickhouse_byoc.scaling.replicas import ObservedReplicas
 from clickhouse_byoc.scaling.upgrading import Currency
-from clickhouse_byoc.warehouses.lifecycle.phases import ASLEEP, Phase
+from clickhouse_byoc.warehouses.lifecycle.phases import ASLEEP
 from clickhouse_byoc.warehouses.lifecycle.status import Condition
 
 

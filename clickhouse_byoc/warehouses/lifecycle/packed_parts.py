@@ -9,7 +9,7 @@ from clickhouse_byoc.contract.packed_parts import (
     reads_packed_parts,
     version_reads_packed_parts,
 )
-from clickhouse_byoc.scaling.steps import State
+from clickhouse_byoc.contract.service_status import State
 from clickhouse_byoc.warehouses.lifecycle.status import Condition, Reported
 
 
@@ -40,7 +40,7 @@ def obstacles(
     if not reads_packed_parts(warehouse.images.server):
         yield f"run `byoc warehouse upgrade {warehouse.name} --to VERSION`"
     for service, reported in services:
-        versions = str(reported.status.get("version") or "").split(", ")
+        versions = reported.status.version.split(", ")
         if not reads_packed_parts(image := server_image(deployment, warehouse, service)):
             yield f"service {service.name} has the image {image}"
         elif not all(map(version_reads_packed_parts, versions)):

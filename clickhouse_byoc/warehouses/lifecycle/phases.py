@@ -1,24 +1,8 @@
 """Phase of a service."""
 
-from enum import StrEnum
-
+from clickhouse_byoc.contract.service_status import Phase
 from clickhouse_byoc.scaling.replicas import ObservedReplicas
 from clickhouse_byoc.scaling.selection import capacity, matching_replicas
-
-
-class Phase(StrEnum):
-    PENDING = "Pending"
-    CREATING = "Creating"
-    RUNNING = "Running"
-    SCALING = "Scaling"
-    DEGRADED = "Degraded"
-    QUIESCING = "Quiescing"
-    IDLE = "Idle"
-    WAKING = "Waking"
-    STOPPING = "Stopping"
-    STOPPED = "Stopped"
-    DELETING = "Deleting"
-
 
 RESTORE_FAILED = "RestoreFailed"
 """Reason of the condition Ready: the warehouse will never get the data of its backup."""

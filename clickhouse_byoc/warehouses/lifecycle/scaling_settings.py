@@ -8,8 +8,8 @@ from functools import lru_cache
 from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.contract.limits import UNIT_GIB
 from clickhouse_byoc.contract.model import Service
-from clickhouse_byoc.contract.objects import rule_from
 from clickhouse_byoc.contract.scaling import WEEKDAYS, Horizontal, Mode, Policy, ScheduleRule
+from clickhouse_byoc.contract.schemas.records import read
 from clickhouse_byoc.scaling.schedule import Entry, Target, entry_problems, problems
 
 STRENGTH = (Mode.OFF, Mode.RECOMMEND, Mode.APPLY)
@@ -46,7 +46,7 @@ def sound_entries(rules: Sequence[ScheduleRule]) -> Iterator[Entry]:
 
 def entry_from(rule: ReadOnlyDocument) -> Entry:
     """Converts a rule that is not yet stored in an object."""
-    return entry_for(rule_from(rule))
+    return entry_for(read(ScheduleRule, rule))
 
 
 def entry_for(rule: ScheduleRule) -> Entry:

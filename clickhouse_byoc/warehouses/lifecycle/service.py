@@ -3,7 +3,10 @@
 from dataclasses import dataclass, field
 from datetime import datetime
 
-from clickhouse_byoc.contract.model import Desired, Retention, Service, Warehouse
+from clickhouse_byoc.contract.model import Service, Warehouse
+from clickhouse_byoc.contract.service_spec import Desired
+from clickhouse_byoc.contract.service_status import Phase
+from clickhouse_byoc.contract.warehouse_spec import Retention
 from clickhouse_byoc.scaling.database_changes import record_changes, tidy
 from clickhouse_byoc.scaling.removal import next_drain_step, next_removal
 from clickhouse_byoc.scaling.repair import discard_on_request, rebuild
@@ -13,7 +16,7 @@ from clickhouse_byoc.scaling.selection import rids
 from clickhouse_byoc.scaling.steps import Action, Operation, Reason, Step
 from clickhouse_byoc.warehouses.admission import Verdict
 from clickhouse_byoc.warehouses.lifecycle.maintenance import wakes_for_window
-from clickhouse_byoc.warehouses.lifecycle.phases import Phase, running_phase
+from clickhouse_byoc.warehouses.lifecycle.phases import running_phase
 from clickhouse_byoc.warehouses.lifecycle.sleep_steps import (
     Rest,
     follow_sleep_request,

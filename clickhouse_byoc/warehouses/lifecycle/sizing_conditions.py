@@ -1,10 +1,10 @@
 """Conditions of a Service for autoscaling and its schedule."""
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from datetime import datetime
-from typing import Any
 
 from clickhouse_byoc.contract.scaling import ScheduleRule
+from clickhouse_byoc.contract.service_status import ServiceStatus
 from clickhouse_byoc.warehouses.lifecycle.scaling_settings import schedule_problems
 from clickhouse_byoc.warehouses.lifecycle.status import Condition
 
@@ -13,15 +13,15 @@ IDLE_SIZING = frozenset({"mode_off", "no_metrics", "not_running", "single_primar
 
 
 def sizing_conditions(
-    status: Mapping[str, Any], schedule: tuple[ScheduleRule, ...], now: datetime
+    status: ServiceStatus, schedule: tuple[ScheduleRule, ...], now: datetime
 ) -> Iterator[Condition]:
-    told = status.get("recommendation")
+    told = status.recommendation
     if told:
         yield Condition(
             type="Sizing",
-            holds=told["mode"] == "apply" and told["reason"] not in IDLE_SIZING,
-            reason=told["reason"],
-            message=told.get("message", ""),
+            holds=told.mode == "apply" and told.reason not in IDLE_SIZING,
+            reason=told.reason,
+            message=told.message,
         )
     if schedule:
         wrong = schedule_problems(schedule, now.date())

@@ -6,12 +6,12 @@ Waking needs no steps of its own: a service that is no longer asleep starts its 
 from dataclasses import dataclass, field, replace
 from datetime import timedelta
 
+from clickhouse_byoc.contract.service_status import IdleMemory, Phase, State
 from clickhouse_byoc.scaling.idling import Awake
 from clickhouse_byoc.scaling.replicas import ObservedReplicas, PodPhase, ReplicaSeen
 from clickhouse_byoc.scaling.selection import rids
-from clickhouse_byoc.scaling.steps import Action, Reason, State, Step
-from clickhouse_byoc.warehouses.lifecycle.idle_state import IdleMemory
-from clickhouse_byoc.warehouses.lifecycle.phases import Phase, running_phase
+from clickhouse_byoc.scaling.steps import Action, Reason, Step
+from clickhouse_byoc.warehouses.lifecycle.phases import running_phase
 from clickhouse_byoc.warehouses.lifecycle.steps import act, halt, wait
 
 AT_ONCE = timedelta(0)

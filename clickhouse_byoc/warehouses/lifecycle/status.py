@@ -1,33 +1,49 @@
 """Write and read the status of services and warehouses."""
 
 from collections.abc import Collection, Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, fields, replace
 from datetime import datetime, timedelta
+from functools import cached_property
 from typing import Any
 
+from clickhouse_byoc.contract.conditions import ConditionStatus, ObjectStatus
+from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.contract.image_names import tag_of
 from clickhouse_byoc.contract.keeper_ensemble import ensemble_rows
-from clickhouse_byoc.contract.keeper_recovery import recovery_status
 from clickhouse_byoc.contract.limits import UNIT_GIB
 from clickhouse_byoc.contract.model import Service, Warehouse
-from clickhouse_byoc.contract.moments import moment_from, moment_text
+from clickhouse_byoc.contract.schemas.records import read, without_nulls, write
 from clickhouse_byoc.contract.server_config import ServerConfig, server_config_id
+from clickhouse_byoc.contract.service_status import (
+    CopyStatus,
+    EndpointStatus,
+    IdleMemory,
+    OperationStatus,
+    Phase,
+    ReplicaStatus,
+    SeedStatus,
+    ServiceReport,
+    ServiceStatus,
+    State,
+)
+from clickhouse_byoc.contract.warehouse_status import (
+    EncryptionStatus,
+    KeeperStatus,
+    ProfileStatus,
+    WarehouseReport,
+    WarehouseStatus,
+)
 from clickhouse_byoc.scaling.idling import Awake
 from clickhouse_byoc.scaling.replicas import ObservedReplicas, PodPhase, ReplicaSeen
 from clickhouse_byoc.scaling.selection import capacity
-from clickhouse_byoc.scaling.steps import Operation, Reason, State, Step
+from clickhouse_byoc.scaling.steps import Operation, Reason, Step
 from clickhouse_byoc.warehouses.admission import Verdict
-from clickhouse_byoc.warehouses.lifecycle.idle_state import (
-    IdleMemory,
-    idle_memory_from,
-    idle_status,
-)
-from clickhouse_byoc.warehouses.lifecycle.phases import Phase
 from clickhouse_byoc.warehouses.manifests.service import endpoints
 from clickhouse_byoc.warehouses.server.storage_profiles import PROFILES
 
 Status = dict[str, Any]
 PHASES = frozenset(phase.value for phase in Phase)
+OPERATION_FIELDS = tuple(each.name for each in fields(Operation))
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -40,69 +56,45 @@ class Condition:
 
 @dataclass(frozen=True, kw_only=True)
 class Reported:
-    """Status written in the previous pass."""
+    """The status of a service that the previous pass wrote."""
 
-    status: Mapping[str, Any]
-    phase: Phase | None = None
-    op: Operation | None = None
-    idle: IdleMemory = field(default_factory=IdleMemory)
-    since: datetime | None = None
-    """Start time of the phase."""
-    last_start: timedelta = timedelta(0)
-    """Duration of the last wake-up, from the request until all replicas served."""
+    document: ReadOnlyDocument
+    status: ServiceStatus
+    phase: Phase | None
+    op: Operation | None
+
+    @property
+    def last_start(self) -> timedelta:
+        """Duration of the last wake-up, from the request until all replicas served."""
+        return timedelta(seconds=self.status.last_start_seconds or 0)
 
 
-def reported_from(status: Mapping[str, Any]) -> Reported:
-    phase, op = status.get("phase"), status.get("op")
+@dataclass(frozen=True)
+class ReportedWarehouse:
+    """The status of a warehouse that the previous pass wrote."""
+
+    document: ReadOnlyDocument
+
+    @cached_property
+    def status(self) -> WarehouseStatus:
+        return read(WarehouseStatus, self.document, lenient=True)
+
+
+def reported_from(document: ReadOnlyDocument) -> Reported:
+    status = read(ServiceStatus, document, lenient=True)
     return Reported(
+        document=document,
         status=status,
-        phase=Phase(phase) if phase in PHASES else None,
-        op=operation_from(op) if op else None,
-        idle=idle_memory_from(status),
-        since=moment_from(status["since"]) if status.get("since") else None,
-        last_start=timedelta(seconds=status.get("lastStartSeconds", 0)),
+        phase=Phase(status.phase) if status.phase in PHASES else None,
+        op=operation_from(status.op) if status.op else None,
     )
 
 
-def operation_from(op: Mapping[str, Any]) -> Operation:
-    return Operation(
-        id=op["id"],
-        target_hash=op["target"]["specHash"],
-        target_replicas=op["target"]["replicas"],
-        state=State(op["state"]),
-        since=moment_from(op["since"]),
-        started=moment_from(op["started"]),
-        finished=moment_from(op["finished"]) if op.get("finished") else None,
-        reason=Reason(op["reason"]),
-        message=op.get("message", ""),
-        failures=op.get("failures", 0),
-        seed_failure=op.get("seedFailure", ""),
-        renews=op.get("renews", False),
-        costly_failures=op.get("costlyFailures", 0),
-        retry_at=moment_from(op["retryAt"]) if op.get("retryAt") else None,
-    )
-
-
-def operation_status(op: Operation, memory_gib: int) -> Status:
-    return {
-        "id": op.id,
-        "state": op.state.value,
-        "target": {
-            "replicas": op.target_replicas,
-            "memoryGib": memory_gib,
-            "specHash": op.target_hash,
-        },
-        "since": moment_text(op.since),
-        "started": moment_text(op.started),
-        "finished": moment_text(op.finished) if op.finished else None,
-        "reason": op.reason.value,
-        "message": op.message[:2000],
-        "failures": op.failures,
-        "seedFailure": op.seed_failure[:2000] or None,
-        "renews": op.renews or None,
-        "costlyFailures": op.costly_failures or None,
-        "retryAt": moment_text(op.retry_at) if op.retry_at else None,
-    }
+def operation_from(op: OperationStatus) -> Operation:
+    if op.since is None or op.started is None:
+        raise ValueError(f"the operation {op.id!r} has no start time")
+    shared = {name: getattr(op, name) for name in OPERATION_FIELDS}
+    return Operation(**shared | {"state": State(op.state), "reason": Reason(op.reason)})
 
 
 def service_status(
@@ -116,75 +108,78 @@ def service_status(
     op: Operation | None,
     idle: IdleMemory,
     conditions: Sequence[Condition],
-    before: Mapping[str, Any],
+    before: ServiceStatus,
     now: datetime,
 ) -> Status:
     """`pods` maps replica IDs to the name and address of their pods."""
     versions = {r.probe.version for r in seen.replicas if r.up and r.probe}
     shared = warehouse.server_config if warehouse else ServerConfig()
-    return {
-        "phase": phase.value,
-        "observedGeneration": service.generation,
-        "wantedReplicas": service.replicas,
-        "readyReplicas": capacity(seen),
-        "size": str(service.size),
-        "memoryGib": service.size.memory_gib,
-        "image": image,
-        "version": ", ".join(sorted(versions)) or before.get("version"),
-        "serverConfigId": server_config_id(shared, service.server_config) or None,
-        "replicas": [replica_status(r, *pods.get(r.rid, ("", ""))) for r in seen.replicas],
-        "seeds": seeds_status(seen),
-        "op": operation_status(op, service.size.memory_gib) if op else None,
-        "endpoints": endpoints(service),
-        "idle": idle_status(idle, service.activator_port),
-        "lastStartSeconds": last_start_seconds(phase, before, now),
-        "since": since(phase, before, now),
-        "conditions": merge_conditions(conditions, before, service.generation, now),
-    }
+    report = ServiceReport(
+        phase=phase,
+        observed_generation=service.generation,
+        wanted_replicas=service.replicas,
+        ready_replicas=capacity(seen),
+        size=str(service.size),
+        memory_gib=service.size.memory_gib,
+        image=image,
+        version=", ".join(sorted(versions)) or before.version,
+        server_config_id=server_config_id(shared, service.server_config),
+        replicas=tuple(replica_status(r, *pods.get(r.rid, ("", ""))) for r in seen.replicas),
+        seeds=seeds_status(seen),
+        op=OperationStatus(**vars(op), target_gib=service.size.memory_gib) if op else None,
+        endpoints=tuple(EndpointStatus(**each) for each in endpoints(service)),
+        idle=idle,
+        activator_port=service.activator_port,
+        last_start_seconds=last_start_seconds(phase, before, now),
+        since=since(phase, before, now),
+        conditions=merge_conditions(conditions, before, service.generation, now),
+    )
+    has_idle_state = idle != IdleMemory() or service.activator_port is not None
+    return write(report) | ({} if has_idle_state else {"idle": None})
 
 
-def seeds_status(seen: ObservedReplicas) -> list[Status] | None:
+def seeds_status(seen: ObservedReplicas) -> tuple[SeedStatus, ...]:
     """A discarded replica counts until it is gone."""
-    seeds = [(r.rid, r.seed.source) for r in seen.replicas if r.seed and r.seed_open]
-    return [{"rid": rid, "source": source} for rid, source in seeds] or None
+    return tuple(
+        SeedStatus(rid=r.rid, source=r.seed.source) for r in seen.replicas if r.seed and r.seed_open
+    )
 
 
-def last_start_seconds(phase: Phase, before: Mapping[str, Any], now: datetime) -> int | None:
+def last_start_seconds(phase: Phase, before: ServiceStatus, now: datetime) -> int | None:
     """The time is measured when a waking service reaches Running, and kept until the next wake."""
-    if phase is Phase.RUNNING and before.get("phase") == Phase.WAKING and before.get("since"):
-        return int((now - moment_from(before["since"])).total_seconds())
-    kept: int | None = before.get("lastStartSeconds")
-    return kept
+    if phase is Phase.RUNNING and before.phase == Phase.WAKING and before.since:
+        return int((now - before.since).total_seconds())
+    return before.last_start_seconds
 
 
-def replica_status(replica: ReplicaSeen, pod: str, address: str) -> Status:
-    return {
-        "rid": replica.rid,
-        "size": f"{replica.units}u ({replica.units} CPU, {replica.units * UNIT_GIB} GiB)",
-        "phase": replica_phase(replica),
-        "serving": replica.serving,
-        "pod": pod,
-        "address": address,
-        "reason": replica.detail[:1000],
-    } | copy_status(replica)
+def replica_status(replica: ReplicaSeen, pod: str, address: str) -> ReplicaStatus:
+    return ReplicaStatus(
+        rid=replica.rid,
+        size=f"{replica.units}u ({replica.units} CPU, {replica.units * UNIT_GIB} GiB)",
+        phase=replica_phase(replica),
+        serving=replica.serving,
+        pod=pod,
+        address=address,
+        reason=replica.detail,
+        copy=copy_status(replica),
+    )
 
 
-def copy_status(replica: ReplicaSeen) -> Status:
+def copy_status(replica: ReplicaSeen) -> CopyStatus | None:
     """Uses the stored measurement, so that the status changes no more often than it does."""
     progress = replica.progress
     if progress is None or replica.stopped or not replica.staying:
-        return {}
+        return None
     own, source, remaining = progress.last.own, progress.last.source, progress.remaining
-    copy = {
-        "bytes": own.bytes,
-        "totalBytes": max(source.bytes, own.bytes),
-        "tables": own.tables,
-        "totalTables": max(source.tables, own.tables),
-        "bytesPerSecond": round(progress.bytes_per_s),
-        "stoppedSeconds": int((progress.stopped_for + progress.silent_for).total_seconds()),
-    }
-    estimate = {} if remaining is None else {"remainingSeconds": int(remaining.total_seconds())}
-    return {"copy": copy | estimate}
+    return CopyStatus(
+        bytes=own.bytes,
+        total_bytes=max(source.bytes, own.bytes),
+        tables=own.tables,
+        total_tables=max(source.tables, own.tables),
+        bytes_per_second=round(progress.bytes_per_s),
+        remaining_seconds=None if remaining is None else int(remaining.total_seconds()),
+        stopped_seconds=int((progress.stopped_for + progress.silent_for).total_seconds()),
+    )
 
 
 def replica_phase(replica: ReplicaSeen) -> str:
@@ -267,84 +262,77 @@ def warehouse_status(
     keeper_founded: bool,
     services: int,
     conditions: Sequence[Condition],
-    before: Mapping[str, Any],
+    before: WarehouseStatus,
     now: datetime,
-    encryption: Status | None = None,
+    encryption: EncryptionStatus | None = None,
 ) -> Status:
     profile = PROFILES[warehouse.profile]
     able = profile.capabilities
-    images = warehouse.images
-    return {
-        "phase": phase,
-        "observedGeneration": warehouse.generation,
-        "version": tag_of(images.server),
-        "image": images.server,
-        "storage": {
-            "profile": profile.name,
-            "sharedBytes": able.shared_bytes,
-            "multiWriter": able.multi_writer,
-            "needsLivePeer": able.needs_live_peer,
-            "production": able.production,
-        },
-        "keeper": keeper_status(warehouse, keeper_ready, founded=keeper_founded)
-        | {"image": images.keeper},
-        "recovery": recovery_status(warehouse.recovery),
-        "encryption": encryption,
-        **({"packedParts": True} if warehouse.writes_packed_parts else {}),
-        "services": services,
-        "credentialsSecret": warehouse.secret_name,
-        "since": since(phase, before, now),
-        "conditions": merge_conditions(conditions, before, warehouse.generation, now),
-    }
+    report = WarehouseReport(
+        phase=phase,
+        observed_generation=warehouse.generation,
+        version=tag_of(warehouse.images.server),
+        image=warehouse.images.server,
+        storage=ProfileStatus(
+            profile=profile.name,
+            shared_bytes=able.shared_bytes,
+            multi_writer=able.multi_writer,
+            needs_live_peer=able.needs_live_peer,
+            production=able.production,
+        ),
+        keeper=keeper_status(warehouse, keeper_ready, founded=keeper_founded),
+        recovery=warehouse.recovery,
+        encryption=encryption,
+        services=services,
+        credentials_secret=warehouse.secret_name,
+        since=since(phase, before, now),
+        conditions=merge_conditions(conditions, before, warehouse.generation, now),
+    )
+    # The field is never removed, because packed parts may exist from then on.
+    return write(report) | ({"packedParts": True} if warehouse.writes_packed_parts else {})
 
 
-def keeper_status(warehouse: Warehouse, ready: Collection[int], *, founded: bool) -> Status:
+def keeper_status(warehouse: Warehouse, ready: Collection[int], *, founded: bool) -> KeeperStatus:
     ensemble = warehouse.ensemble
     counted = len(ensemble.counted)
     able = len(set(ready).intersection(ensemble.counted))
     wanted = warehouse.keeper.replicas
     goal = "" if counted == wanted else f" of {wanted}"
-    return {
-        "members": wanted,
-        "counted": counted,
-        "ready": able,
-        "founded": founded,
-        "dataLost": warehouse.keeper_data_lost or None,
-        "summary": f"{able}/{counted}{goal}",
-        "ensemble": ensemble_rows(ensemble, ready),
-    }
+    return KeeperStatus(
+        members=wanted,
+        counted=counted,
+        ready=able,
+        founded=founded,
+        data_lost=warehouse.keeper_data_lost,
+        summary=f"{able}/{counted}{goal}",
+        image=warehouse.images.keeper,
+        ensemble=ensemble_rows(ensemble, ready),
+    )
 
 
-def since(phase: str, before: Mapping[str, Any], now: datetime) -> str:
-    if before.get("phase") == phase and before.get("since"):
-        return str(before["since"])
-    return moment_text(now)
+def since(phase: str, before: ServiceStatus | WarehouseStatus, now: datetime) -> datetime:
+    return before.since if before.phase == phase and before.since else now
 
 
 def merge_conditions(
-    conditions: Sequence[Condition], before: Mapping[str, Any], generation: int, now: datetime
-) -> list[Status]:
+    conditions: Sequence[Condition], before: ObjectStatus, generation: int, now: datetime
+) -> tuple[ConditionStatus, ...]:
     """Adds to each condition the time at which its status last changed."""
-    old = {condition["type"]: condition for condition in before.get("conditions") or ()}
-    return [
-        condition_status(condition, old.get(condition.type), generation, now)
-        for condition in conditions
-    ]
+    return tuple(condition_status(c, before.condition(c.type), generation, now) for c in conditions)
 
 
 def condition_status(
-    condition: Condition, old: Mapping[str, Any] | None, generation: int, now: datetime
-) -> Status:
+    condition: Condition, old: ConditionStatus | None, generation: int, now: datetime
+) -> ConditionStatus:
     status = "True" if condition.holds else "False"
-    same = old is not None and old["status"] == status
-    return {
-        "type": condition.type,
-        "status": status,
-        "reason": condition.reason,
-        "message": condition.message[:2000],
-        "observedGeneration": generation,
-        "lastTransitionTime": old["lastTransitionTime"] if old and same else moment_text(now),
-    }
+    return ConditionStatus(
+        type=condition.type,
+        status=status,
+        reason=condition.reason,
+        message=condition.message,
+        observed_generation=generation,
+        last_transition_time=old.last_transition_time if old and old.status == status else now,
+    )
 
 
 def would_change(before: Mapping[str, Any], status: Mapping[str, Any]) -> bool:
@@ -354,11 +342,3 @@ def would_change(before: Mapping[str, Any], status: Mapping[str, Any]) -> bool:
     """
     named = {name: before.get(name) for name in status}
     return bool(without_nulls(named) != without_nulls(status))
-
-
-def without_nulls(value: Any) -> Any:
-    if isinstance(value, Mapping):
-        return {k: without_nulls(v) for k, v in value.items() if v is not None}
-    if isinstance(value, list | tuple):
-        return [without_nulls(item) for item in value]
-    return value

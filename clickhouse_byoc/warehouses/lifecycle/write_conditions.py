@@ -1,21 +1,18 @@
 """Conditions of a service about its inserts."""
 
-from collections.abc import Mapping
-from typing import Any
-
 from clickhouse_byoc.contract.model import Service
+from clickhouse_byoc.contract.service_status import ServiceStatus
 from clickhouse_byoc.scaling.replicas import ObservedReplicas, PodPhase
 from clickhouse_byoc.warehouses.lifecycle.status import Condition
 from clickhouse_byoc.warehouses.server.zone_safety import quorum_of
 
 
-def write_conditions(status: Mapping[str, Any]) -> list[Condition]:
+def write_conditions(status: ServiceStatus) -> list[Condition]:
     """Returns a condition only if the write check has recorded a failure."""
-    failure = status.get("writeFailure")
+    failure = status.write_failure
     if not failure:
         return []
-    reason, message = failure["reason"], failure["message"]
-    return [Condition(type="Writable", holds=False, reason=reason, message=message)]
+    return [Condition(type="Writable", holds=False, reason=failure.reason, message=failure.message)]
 
 
 def zone_condition(service: Service, seen: ObservedReplicas, others: int) -> Condition:

@@ -8,14 +8,14 @@ from collections.abc import Mapping
 from urllib.parse import quote
 
 from clickhouse_byoc.common.redaction import HIDDEN
-from clickhouse_byoc.contract.pipes.model import (
+from clickhouse_byoc.contract.pipes.model import Pipe
+from clickhouse_byoc.contract.pipes.sources import (
     BLOB_SCHEME,
     BucketAuthentication,
     BucketSource,
     Credential,
     KafkaAuthentication,
     KafkaSource,
-    Pipe,
 )
 from clickhouse_byoc.warehouses.pipes.kafka import START_NOTE
 from clickhouse_byoc.warehouses.server.statements import identifier, literal

@@ -6,7 +6,8 @@ from dataclasses import dataclass, field
 from functools import cached_property
 from typing import Any
 
-from clickhouse_byoc.contract.pipes.model import BucketSource, Column, KafkaSource, Pipe
+from clickhouse_byoc.contract.pipes.model import Column, Pipe
+from clickhouse_byoc.contract.pipes.sources import BucketSource, KafkaSource
 from clickhouse_byoc.sql.mutations import names_in
 from clickhouse_byoc.sql.statement import Statement
 from clickhouse_byoc.warehouses.pipes.values import (

@@ -6,7 +6,8 @@ from dataclasses import dataclass, field, replace
 from datetime import datetime
 from typing import Any
 
-from clickhouse_byoc.contract.pipes.model import BucketSource, Pipe
+from clickhouse_byoc.contract.pipes.model import Pipe
+from clickhouse_byoc.contract.pipes.sources import BucketSource
 from clickhouse_byoc.contract.pipes.status import BadFile
 from clickhouse_byoc.warehouses.pipes.failures import is_fault_of_file, names_bad_record, summary
 from clickhouse_byoc.warehouses.pipes.fields import WITH_HEADER, format_settings

@@ -7,7 +7,8 @@ whole messages in a consumer group of its own. It has no view, and reads only wh
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
 
-from clickhouse_byoc.contract.pipes.model import KafkaSource, Pipe
+from clickhouse_byoc.contract.pipes.model import Pipe
+from clickhouse_byoc.contract.pipes.sources import KafkaSource
 from clickhouse_byoc.contract.pipes.status import IGNORED_NOTE, MAX_MESSAGE_CHARS
 from clickhouse_byoc.warehouses.pipes import samples
 from clickhouse_byoc.warehouses.pipes.connection import kafka_connection, registry_setting

@@ -3,7 +3,8 @@
 from collections.abc import Sequence
 from dataclasses import replace
 
-from clickhouse_byoc.contract.pipes.model import KafkaSource, Pipe
+from clickhouse_byoc.contract.pipes.model import Pipe
+from clickhouse_byoc.contract.pipes.sources import KafkaSource
 from clickhouse_byoc.warehouses.pipes.fields import Settings
 from clickhouse_byoc.warehouses.pipes.tables import QUEUE, Names, function_name
 from clickhouse_byoc.warehouses.server.statements import identifier, literal

@@ -16,11 +16,11 @@ from dataclasses import dataclass
 from clickhouse_byoc.contract.pipes.model import (
     COLLECTION_PREFIX,
     LOCAL_DATABASE,
-    BucketSource,
     Column,
     Destination,
     Pipe,
 )
+from clickhouse_byoc.contract.pipes.sources import BucketSource
 from clickhouse_byoc.warehouses.pipes.failures import BAD_RECORD, BAD_VALUE, REGISTRY_DOWN
 from clickhouse_byoc.warehouses.pipes.fields import IS_BAD, PROBLEM, Layout, Settings
 from clickhouse_byoc.warehouses.server.sharing_statements import table_in

@@ -3,7 +3,7 @@
 from collections.abc import Mapping
 from datetime import timedelta
 
-from clickhouse_byoc.contract.model import Deployment, Service, Size, Warehouse, server_image
+from clickhouse_byoc.contract.model import Deployment, Service, Warehouse, server_image
 from clickhouse_byoc.contract.packed_parts import MAX_PACKED_BYTES
 from clickhouse_byoc.contract.ports import (
     HTTP_PORT,
@@ -16,6 +16,7 @@ from clickhouse_byoc.contract.ports import (
     TCP_PORT,
 )
 from clickhouse_byoc.contract.server_cloud import FromEnv
+from clickhouse_byoc.contract.service_spec import Size
 from clickhouse_byoc.warehouses.backups.storage import allowed_disks, external_id_masking
 from clickhouse_byoc.warehouses.keeper.config import keeper_hosts
 from clickhouse_byoc.warehouses.manifests.hosting import trusted_authority

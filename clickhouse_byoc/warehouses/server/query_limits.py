@@ -1,6 +1,7 @@
 """Default limits of queries: memory, threads and their number. Users can override them."""
 
-from clickhouse_byoc.contract.model import Service, Size
+from clickhouse_byoc.contract.model import Service
+from clickhouse_byoc.contract.service_spec import Size
 
 MEMORY_PERCENT = 80
 """Share of the replica's memory that one query may use."""

@@ -10,15 +10,10 @@ from functools import cache
 from itertools import product
 from xml.etree import ElementTree
 
-from clickhouse_byoc.contract.model import (
-    Access,
-    Deployment,
-    Encryption,
-    Size,
-    Tls,
-    Warehouse,
-)
+from clickhouse_byoc.contract.model import Deployment, Warehouse
 from clickhouse_byoc.contract.objects import draft_service
+from clickhouse_byoc.contract.service_spec import Access, Size, Tls
+from clickhouse_byoc.contract.warehouse_spec import Encryption
 from clickhouse_byoc.warehouses.server.config import INSERT_LOG, resources, server_config
 from clickhouse_byoc.warehouses.server.storage_profiles import PROFILES
 

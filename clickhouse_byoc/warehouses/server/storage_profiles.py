@@ -3,7 +3,9 @@
 from dataclasses import dataclass
 
 from clickhouse_byoc.contract.image_names import repository_of
-from clickhouse_byoc.contract.model import Deployment, Disk, Size, Warehouse
+from clickhouse_byoc.contract.model import Deployment, Warehouse
+from clickhouse_byoc.contract.service_spec import Size
+from clickhouse_byoc.contract.warehouse_spec import Disk
 from clickhouse_byoc.warehouses.backups.storage import backup_disks
 from clickhouse_byoc.warehouses.server.data_keys import KEYS_SECTION
 from clickhouse_byoc.warehouses.server.xml_document import Including, Node

@@ -6,9 +6,10 @@ The passwords are in a separate file, which follows a Secret.
 from collections.abc import Mapping
 
 from clickhouse_byoc.contract.credentials import DEFAULT_USER, OPERATOR_USER
-from clickhouse_byoc.contract.model import Service, Size
+from clickhouse_byoc.contract.model import Service
 from clickhouse_byoc.contract.mysql import MYSQL_PROFILE
 from clickhouse_byoc.contract.query_settings import own_defaults
+from clickhouse_byoc.contract.service_spec import Size
 from clickhouse_byoc.sql.refusals import DISTRIBUTED_PROFILE
 from clickhouse_byoc.warehouses.server.query_limits import query_limits, user_query_limit
 from clickhouse_byoc.warehouses.server.shared_database import (

@@ -6,8 +6,9 @@ from typing import Any
 import yaml
 
 from clickhouse_byoc.components.kubernetes.names import API_GROUP
-from clickhouse_byoc.contract.schemas import service as service_schema
-from clickhouse_byoc.contract.schemas import warehouse as warehouse_schema
+from clickhouse_byoc.contract.schemas.parts import values_of
+from clickhouse_byoc.contract.service_status import Phase
+from clickhouse_byoc.contract.warehouse_status import PHASES
 
 VERSION = "v1alpha1"
 
@@ -33,7 +34,7 @@ CUSTOM_KINDS = (
         kind="Warehouse",
         plural="warehouses",
         labels={"warehouse": ("metadata", "name")},
-        phases=warehouse_schema.PHASES,
+        phases=PHASES,
         gauges=(
             Gauge(
                 name="keeper_members",
@@ -56,7 +57,7 @@ CUSTOM_KINDS = (
             "warehouse": ("spec", "warehouse"),
             "role": ("spec", "role"),
         },
-        phases=service_schema.PHASES,
+        phases=tuple(values_of(Phase)),
         gauges=(
             Gauge(
                 name="wanted_replicas",

@@ -13,11 +13,11 @@ import pytest
 from lightkube import Client, KubeConfig
 from lightkube.resources.networking_v1 import NetworkPolicy
 
-from clickhouse_byoc.access.policy import Mode
 from clickhouse_byoc.components.kubernetes.platform.controller_rights import (
     ACCESS_RIGHTS,
     TAILNET_RIGHTS,
 )
+from clickhouse_byoc.contract.access_policy import Mode
 from clickhouse_byoc.contract.access_scopes import Scope
 from clickhouse_byoc.contract.model import Warehouse
 from clickhouse_byoc.contract.names import ACCESS_NAMESPACE, NAMESPACE, SYSTEM_NAMESPACE

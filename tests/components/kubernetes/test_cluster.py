@@ -8,8 +8,9 @@ from clickhouse_byoc.clouds.aws.servers import s3_servers
 from clickhouse_byoc.collector.manifests import collector_pod
 from clickhouse_byoc.collector.plan import ListOrder, Volume
 from clickhouse_byoc.contract.crds import crd_documents
-from clickhouse_byoc.contract.model import Role, Service, Size, Warehouse
+from clickhouse_byoc.contract.model import Service, Warehouse
 from clickhouse_byoc.contract.objects import deployment_from
+from clickhouse_byoc.contract.service_spec import Role, Size
 from clickhouse_byoc.warehouses.keeper.manifests import keeper_pod
 from clickhouse_byoc.warehouses.manifests.replica import pod_spec
 from clickhouse_byoc.warehouses.pipes.postgres.debezium import Stage

@@ -17,7 +17,7 @@ from clickhouse_byoc.components.kubernetes.flows import (
     Pods,
 )
 from clickhouse_byoc.components.kubernetes.names import Feature
-from clickhouse_byoc.contract.model import AllowedNetwork
+from clickhouse_byoc.contract.service_spec import AllowedNetwork
 from tests.components.kubernetes.aws_policies import Cluster, Pod
 from tests.components.kubernetes.enforced import (
     ASLEEP,

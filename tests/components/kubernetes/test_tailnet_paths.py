@@ -8,8 +8,8 @@ from clickhouse_byoc.access.tailnet_path import destination_of, path_policies
 from clickhouse_byoc.components.kubernetes.flows import TAILSCALE
 from clickhouse_byoc.components.kubernetes.names import Feature
 from clickhouse_byoc.contract.access_scopes import Scope
-from clickhouse_byoc.contract.model import AllowedNetwork
 from clickhouse_byoc.contract.ports import MONITORING_PORTS
+from clickhouse_byoc.contract.service_spec import AllowedNetwork
 from tests.components.kubernetes.baseline import objects, with_feature
 from tests.components.kubernetes.enforced import ASLEEP, AWAKE, cluster, of_kind, pods_named
 from tests.control.access.samples import ACTIVE

@@ -3,8 +3,8 @@
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 
-from clickhouse_byoc.access.policy import AccessPolicy, Mode
-from clickhouse_byoc.access.request import AccessRequest, Phase, State, Verdict
+from clickhouse_byoc.contract.access_policy import AccessPolicy, Mode
+from clickhouse_byoc.contract.access_request import AccessRequest, Phase, State, Verdict
 from clickhouse_byoc.contract.access_scopes import Scope
 
 NOW = datetime(2026, 5, 4, 12, tzinfo=UTC)
@@ -37,4 +37,4 @@ ACTIVE_IN_ADVANCE = replace(ACTIVE, verdict=None, state=replace(ACTIVE.state, in
 
 NEVER = AccessPolicy()
 ALWAYS = AccessPolicy(mode=Mode.ALWAYS, set_by=OWNER)
-WINDOW = AccessPolicy(mode=Mode.WINDOW, start=NOW, end=NOW + HOUR, set_by=OWNER)
+WINDOW = AccessPolicy(mode=Mode.WINDOW, start=NOW, duration=HOUR, set_by=OWNER)

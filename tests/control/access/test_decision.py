@@ -16,8 +16,15 @@ from clickhouse_byoc.access.decision import (
     needs_credentials,
     next_check_delay,
 )
-from clickhouse_byoc.access.policy import AccessPolicy
-from clickhouse_byoc.access.request import FINAL_PHASES, AccessRequest, End, Phase, State, Verdict
+from clickhouse_byoc.contract.access_policy import AccessPolicy
+from clickhouse_byoc.contract.access_request import (
+    FINAL_PHASES,
+    AccessRequest,
+    End,
+    Phase,
+    State,
+    Verdict,
+)
 from tests.control.access.samples import (
     ACTIVE,
     ACTIVE_IN_ADVANCE,

@@ -21,17 +21,16 @@ from clickhouse_byoc.contract.loss import (
     LostPart,
     TableLoss,
     loss_from,
-    loss_status,
 )
 from clickhouse_byoc.contract.names import COLLECT
 from clickhouse_byoc.contract.objects import warehouse_from
+from clickhouse_byoc.contract.schemas.records import write
 from clickhouse_byoc.contract.storage import (
     Pass,
     StorageReport,
     StorageStatus,
     Sweep,
     recorded_storage,
-    storage_document,
 )
 from clickhouse_byoc.operations.cluster import WAREHOUSE
 from clickhouse_byoc.warehouses.loss.record import acknowledged
@@ -83,7 +82,7 @@ def bucket(kube_client: Client, monkeypatch: pytest.MonkeyPatch) -> FakeBucket:
 
 def test_the_figures_are_shown(lake: Play, byoc: Byoc) -> None:
     assert "no figures yet" in byoc("warehouse", "storage", "lake").ok().err
-    lake.report(WAREHOUSE, "lake", {"collector": storage_document(STATUS)})
+    lake.report(WAREHOUSE, "lake", {"collector": write(STATUS)})
     assert recorded_storage(found(lake, "lake")) == STATUS
     shown = " ".join(byoc("warehouse", "storage", "lake").ok().out.split())
     assert "on garbage report data size 10.0 TiB stored 13.0 TiB in 900 objects" in shown
@@ -95,7 +94,7 @@ def test_the_figures_are_shown(lake: Play, byoc: Byoc) -> None:
 
 def test_what_only_resting_volumes_hold_is_shown(lake: Play, byoc: Byoc) -> None:
     report = StorageReport(measured_at=START, resting_bytes=TIB, resting_since=START)
-    lake.report(WAREHOUSE, "lake", {"collector": storage_document(replace(STATUS, report=report))})
+    lake.report(WAREHOUSE, "lake", {"collector": write(replace(STATUS, report=report))})
     shown = " ".join(byoc("warehouse", "storage", "lake").ok().out.split())
     assert f"resting 1.0 TiB, since {START:%Y-%m-%d %H:%M} UTC or earlier" in shown
 
@@ -108,7 +107,7 @@ def test_refresh_waits_for_its_own_pass(lake: Play, byoc: Byoc, problem: str, co
 
         wait_for(asked, within_s=20, what="a request")
         status = replace(STATUS, current=None, request=asked(), problem=problem)
-        lake.report(WAREHOUSE, "lake", {"collector": storage_document(status)})
+        lake.report(WAREHOUSE, "lake", {"collector": write(status)})
 
     controller = threading.Thread(target=answer)
     controller.start()
@@ -160,9 +159,9 @@ def answering(lake: Play, annotation: str, answer: Callable[[str], Loss]) -> Ite
 
     def play_controller() -> None:
         wait_for(asked, within_s=60, what="a request")
-        lake.report(WAREHOUSE, "lake", {"loss": loss_status(answer(asked()))})
+        lake.report(WAREHOUSE, "lake", {"loss": write(answer(asked()))})
 
-    lake.report(WAREHOUSE, "lake", {"loss": loss_status(LOSS)})
+    lake.report(WAREHOUSE, "lake", {"loss": write(LOSS)})
     assert loss_from(found(lake, "lake")["status"]) == LOSS
     controller = threading.Thread(target=play_controller)
     controller.start()

@@ -25,9 +25,9 @@ from clickhouse_byoc.collector.layout import Layout
 from clickhouse_byoc.collector.manifests import collector_pod
 from clickhouse_byoc.collector.plan import ListOrder, Volume
 from clickhouse_byoc.components.kubernetes.monitoring.alerts import ALERTS
-from clickhouse_byoc.contract.model import Disk
 from clickhouse_byoc.contract.server_cloud import StorageType
 from clickhouse_byoc.contract.storage_events import translate_events
+from clickhouse_byoc.contract.warehouse_spec import Disk
 from clickhouse_byoc.controller.collection.observation import WarehouseObjects, without_earlier
 from clickhouse_byoc.panels.boards import BOARDS
 from clickhouse_byoc.warehouses.admission import Refusal, admit

@@ -14,7 +14,7 @@ from clickhouse_byoc.clouds.data_keys import DataKeyError
 from clickhouse_byoc.clouds.destination import Destination, TelemetryError
 from clickhouse_byoc.clouds.key_opener import KeyUnavailableError
 from clickhouse_byoc.clouds.object_store import StoreError
-from clickhouse_byoc.contract.backup import Place
+from clickhouse_byoc.contract.backup_plan import Place
 from tests.control.clouds.worlds import BUCKET, REGION, WORLDS, World
 
 PLACE = Place(bucket=BUCKET, prefix="lake/backups/")

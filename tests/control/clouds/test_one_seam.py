@@ -111,7 +111,7 @@ def test_shared_code_has_no_condition_on_the_cloud() -> None:
 
 def test_shared_code_has_no_facts_of_a_cloud() -> None:
     found = findings(cloud_facts)
-    [pattern] = found.pop("clickhouse_byoc/contract/schemas/backup.py")
+    [pattern] = found.pop("clickhouse_byoc/contract/backup_plan.py")
     assert "ClickHouseAccessRole" in pattern, "it validates the released field `roleArn`"
     [example] = found.pop("clickhouse_byoc/cli/image.py")
     assert "For example" in example

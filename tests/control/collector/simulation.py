@@ -24,7 +24,8 @@ from clickhouse_byoc.collector.plan import (
 )
 from clickhouse_byoc.collector.sweep import sweep
 from clickhouse_byoc.collector.volume import store_list
-from clickhouse_byoc.contract.storage import StorageStatus, storage_document, storage_from
+from clickhouse_byoc.contract.schemas.records import read, write
+from clickhouse_byoc.contract.storage import StorageStatus
 from clickhouse_byoc.seeding.pointers import StoredObject
 from tests.control.collector.fake_bucket import LAYOUT, START, CrashError, FakeBucket
 
@@ -175,7 +176,7 @@ class Simulation:
             rules=self.rules,
         )
         plan = plan_pass(self.status, self.observe(state), self.bucket.now)
-        self.status = storage_from(storage_document(plan.status))
+        self.status = read(StorageStatus, write(plan.status))
         if self.calm or self.chance.random() > 0.1:
             wanted = {order_id(order): order for order in plan.orders}
             self.pods = {name: self.pods.get(name, (order, None)) for name, order in wanted.items()}

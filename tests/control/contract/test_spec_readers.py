@@ -10,8 +10,6 @@ PACKAGE = Path(__file__).parents[3] / "clickhouse_byoc"
 LINKED = ("components", "control", "infra", "local", "permissions", "policies")
 READERS_OF_OTHER_KINDS = {
     # AccessPolicy and AccessRequest
-    "access/policy.py",
-    "access/request.py",
     "operations/access/view.py",
     # Pipe, before it is created
     "cli/pipes/bucket.py",

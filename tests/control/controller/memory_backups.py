@@ -6,7 +6,8 @@ from dataclasses import dataclass, field
 from prometheus_client import CollectorRegistry
 
 from clickhouse_byoc.clouds.object_store import StoreError
-from clickhouse_byoc.contract.backup import Backup, Place, TableFigures
+from clickhouse_byoc.contract.backup import Backup, TableFigures
+from clickhouse_byoc.contract.backup_plan import Place
 from clickhouse_byoc.contract.restore import Restore
 from clickhouse_byoc.controller.backups.interfaces import BackupTools, RefusedError
 from clickhouse_byoc.controller.backups.metrics import BackupMetrics

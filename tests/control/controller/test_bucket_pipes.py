@@ -5,7 +5,7 @@ from dataclasses import dataclass, replace
 
 import pytest
 
-from clickhouse_byoc.contract.pipes.model import SourceKind
+from clickhouse_byoc.contract.pipes.sources import SourceKind
 from clickhouse_byoc.controller.clickhouse.sql_client import SqlError
 from clickhouse_byoc.controller.cluster import Key
 from clickhouse_byoc.controller.pipes import bucket

@@ -9,8 +9,10 @@ from typing import Any
 import pytest
 
 from clickhouse_byoc.cli.services.list_show import print_service
-from clickhouse_byoc.contract.model import Deployment, Disk, Encryption, Service, Tls, Warehouse
+from clickhouse_byoc.contract.model import Deployment, Service, Warehouse
 from clickhouse_byoc.contract.names import GROUP, REPLICA_LABEL, REQUEST, SPEC_HASH_LABEL
+from clickhouse_byoc.contract.service_spec import Tls
+from clickhouse_byoc.contract.warehouse_spec import Disk, Encryption
 from clickhouse_byoc.operations.services.view import service_view
 from clickhouse_byoc.warehouses.manifests import replica
 from clickhouse_byoc.warehouses.manifests.request import digest_of, request_of

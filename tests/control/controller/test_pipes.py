@@ -6,7 +6,7 @@ from dataclasses import dataclass, field, replace
 import pytest
 
 from clickhouse_byoc.common.cluster_error import ClusterError
-from clickhouse_byoc.contract.pipes.model import SourceKind
+from clickhouse_byoc.contract.pipes.sources import SourceKind
 from clickhouse_byoc.controller.cluster import Key
 from clickhouse_byoc.controller.kubernetes.change_mapper import ChangeMapper, WorkKind
 from clickhouse_byoc.controller.kubernetes.client import PIPE

@@ -5,6 +5,8 @@ from datetime import timedelta
 import pytest
 
 from clickhouse_byoc.contract.problems import problems_in
+from clickhouse_byoc.contract.schemas.records import read
+from clickhouse_byoc.contract.service_status import ServiceStatus
 from tests.control.controller.stage import PRIMARY, Stage
 from tests.control.controller.steady_writers import SteadyWriters
 from tests.control.controller.test_missing_objects import BOTH, remove, settle, strand
@@ -50,7 +52,7 @@ def test_a_worse_replica_loses_its_clients_until_it_has_recovered(lake: Stage, f
     assert 20 <= seconds_until(lake, {B}) <= 25
     settle(lake)
     assert lake.status("main")["phase"] == "Degraded"
-    [problem] = problems_in(lake.status("main"))
+    [problem] = problems_in(read(ServiceStatus, lake.status("main")))
     assert problem.message.startswith(f"replica {A} ")
     assert (
         "`byoc warehouse volume lake --size 200`" if fault == "full" else "`byoc "

@@ -6,9 +6,10 @@ from datetime import datetime
 import pytest
 
 from clickhouse_byoc.components.kubernetes.monitoring import service_alerts
-from clickhouse_byoc.contract.model import GIB, Disk, Idle
+from clickhouse_byoc.contract.service_spec import GIB, Idle
 from clickhouse_byoc.contract.storage import StorageReport
 from clickhouse_byoc.contract.volume import Throughput, Volume
+from clickhouse_byoc.contract.warehouse_spec import Disk
 from clickhouse_byoc.costs.bill import (
     Activity,
     Basis,

@@ -4,12 +4,12 @@ from typing import Any
 
 import pytest
 
+from clickhouse_byoc.contract.service_status import Phase, State
 from clickhouse_byoc.controller.reconcile.journal import describe_step
 from clickhouse_byoc.operations.services.change_steps import current_change
 from clickhouse_byoc.operations.services.events import event_from
 from clickhouse_byoc.operations.services.view import service_view
-from clickhouse_byoc.scaling.steps import Action, Reason, State, Step
-from clickhouse_byoc.warehouses.lifecycle.phases import Phase
+from clickhouse_byoc.scaling.steps import Action, Reason, Step
 
 SPEC = {"warehouse": "w", "role": "primary", "replicas": 2, "memory": {"minGib": 8, "maxGib": 8}}
 

@@ -7,7 +7,9 @@ from typing import Any
 
 import pytest
 
+from clickhouse_byoc.contract.conditions import ConditionStatus
 from clickhouse_byoc.contract.objects import draft_service
+from clickhouse_byoc.contract.service_status import OperationStatus
 from clickhouse_byoc.errors import InvalidRequestError
 from clickhouse_byoc.operations.services.changes import (
     Memory,
@@ -28,7 +30,7 @@ from clickhouse_byoc.operations.services.state import (
     is_running,
     is_stopped,
 )
-from clickhouse_byoc.operations.services.view import ConditionView, OperationView, ServiceView
+from clickhouse_byoc.operations.services.view import ServiceView
 
 NEW = NewService(
     name="reports",
@@ -156,10 +158,10 @@ READY = ServiceView(
     generation=3,
     observed_generation=3,
     created_at=None,
-    operation=OperationView(state="Done", reason="Done", message=""),
+    operation=OperationStatus(state="Done", reason="Done", message=""),
 )
-UNDER_WAY = OperationView(state="Sync", reason="Sync", message="1 part to fetch")
-REFUSED = ConditionView(type="Accepted", status="False", reason="NoPrimary", message="no primary")
+UNDER_WAY = OperationStatus(state="Sync", reason="Sync", message="1 part to fetch")
+REFUSED = ConditionStatus(type="Accepted", status="False", reason="NoPrimary", message="no primary")
 
 
 def test_running_is_as_wanted_and_seen_and_at_rest() -> None:

@@ -6,9 +6,10 @@ from datetime import timedelta
 
 import pytest
 
+from clickhouse_byoc.contract.service_status import State
 from clickhouse_byoc.scaling.copying import Contents, Progress, Work
 from clickhouse_byoc.scaling.replicas import PodPhase, Probe, Trouble
-from clickhouse_byoc.scaling.steps import Action, Reason, State, Step, WantedReplicas
+from clickhouse_byoc.scaling.steps import Action, Reason, Step, WantedReplicas
 from clickhouse_byoc.scaling.time_limits import Limits
 from tests.control.scaling.simulation import World
 

@@ -5,13 +5,11 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
+from clickhouse_byoc.contract.warehouse_data import DataSize, Transfer, WarehouseData
 from clickhouse_byoc.scaling.estimates import (
     GIB,
     MIB,
-    DataSize,
     Method,
-    Transfer,
-    WarehouseData,
     estimate_new_replicas,
     with_size,
     with_transfer,

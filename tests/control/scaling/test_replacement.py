@@ -5,9 +5,10 @@ from datetime import timedelta
 
 import pytest
 
+from clickhouse_byoc.contract.service_status import State
 from clickhouse_byoc.scaling.replacement import backoff
 from clickhouse_byoc.scaling.replicas import PodPhase, Probe, Trouble
-from clickhouse_byoc.scaling.steps import Action, Reason, State, WantedReplicas
+from clickhouse_byoc.scaling.steps import Action, Reason, WantedReplicas
 from clickhouse_byoc.scaling.time_limits import Limits
 from tests.control.scaling.simulation import World
 

@@ -2,7 +2,8 @@ from dataclasses import replace
 
 import pytest
 
-from clickhouse_byoc.contract.model import Disk, Warehouse
+from clickhouse_byoc.contract.model import Warehouse
+from clickhouse_byoc.contract.warehouse_spec import Disk
 from clickhouse_byoc.scaling.seeds import SeedPhase, SeedRecord
 from clickhouse_byoc.seeding.contract_results import Pair, results_from, why_untested
 from clickhouse_byoc.seeding.sources import Candidate, plan_seed, why_not_seeded

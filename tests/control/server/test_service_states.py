@@ -2,9 +2,9 @@ from dataclasses import replace
 
 import pytest
 
+from clickhouse_byoc.contract.service_status import Phase
 from clickhouse_byoc.server.services.service_state import ServiceState, StateInputs, state_of
 from clickhouse_byoc.warehouses.admission import Refusal
-from clickhouse_byoc.warehouses.lifecycle.phases import Phase
 
 RUNNING = StateInputs()
 ASLEEP = StateInputs(phase=Phase.IDLE, ready_replicas=0)

@@ -8,7 +8,8 @@ from typer.testing import CliRunner
 
 from clickhouse_byoc.cli.errors import UsageError
 from clickhouse_byoc.cli.root import app
-from clickhouse_byoc.scaling.estimates import DataSize, Method, WarehouseData, estimate_new_replicas
+from clickhouse_byoc.contract.warehouse_data import DataSize, WarehouseData
+from clickhouse_byoc.scaling.estimates import Method, estimate_new_replicas
 from clickhouse_byoc.simulate.load import HOUR, Load
 from clickhouse_byoc.simulate.replay import Outcome, replay
 from clickhouse_byoc.simulate.setting import Policy, Setting

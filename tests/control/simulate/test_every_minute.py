@@ -7,7 +7,8 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from clickhouse_byoc.scaling.estimates import DataSize, Method, WarehouseData, estimate_new_replicas
+from clickhouse_byoc.contract.warehouse_data import DataSize, WarehouseData
+from clickhouse_byoc.scaling.estimates import Method, estimate_new_replicas
 from clickhouse_byoc.simulate.load import HOUR, Load, Pattern, generate_load
 from clickhouse_byoc.simulate.replay import Outcome, replay
 from clickhouse_byoc.simulate.setting import Policy, Setting

@@ -3,14 +3,8 @@
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 
-from clickhouse_byoc.contract.backup import (
-    Backup,
-    BackupPhase,
-    BackupReason,
-    BackupType,
-    Place,
-    Trigger,
-)
+from clickhouse_byoc.contract.backup import Backup, BackupPhase, BackupReason, BackupType, Trigger
+from clickhouse_byoc.contract.backup_plan import Place
 from clickhouse_byoc.warehouses.backups.limits import BackupLimits
 
 NOW = datetime(2026, 3, 10, 12, tzinfo=UTC)

@@ -4,9 +4,11 @@ from dataclasses import replace
 from datetime import UTC, datetime
 
 from clickhouse_byoc.clouds.aws.servers import s3_servers
-from clickhouse_byoc.contract.model import Access, Deployment, Disk, Role, Service, Size, Warehouse
+from clickhouse_byoc.contract.model import Deployment, Service, Warehouse
 from clickhouse_byoc.contract.pipes.objects import pipe_from
 from clickhouse_byoc.contract.server_config import server_config_from
+from clickhouse_byoc.contract.service_spec import Access, Role, Size
+from clickhouse_byoc.contract.warehouse_spec import Disk
 from clickhouse_byoc.warehouses.server.replica_config import Layer, replica_config
 
 NOW = datetime(2026, 1, 5, 12, tzinfo=UTC)

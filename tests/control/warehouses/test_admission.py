@@ -3,15 +3,9 @@ from datetime import timedelta
 
 import pytest
 
-from clickhouse_byoc.contract.model import (
-    Access,
-    Deployment,
-    Desired,
-    Disk,
-    Role,
-    Service,
-    Warehouse,
-)
+from clickhouse_byoc.contract.model import Deployment, Service, Warehouse
+from clickhouse_byoc.contract.service_spec import Access, Desired, Role
+from clickhouse_byoc.contract.warehouse_spec import Disk
 from clickhouse_byoc.warehouses.admission import Refusal, admit, admit_stop
 from tests.control.warehouses.samples import DEPLOYMENT, LAKE, MAIN, NOW, READER
 

@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from clickhouse_byoc.contract.model import AllowedNetwork
+from clickhouse_byoc.contract.service_spec import AllowedNetwork
 from clickhouse_byoc.warehouses.manifests.network_policies import allowlist_manifests
 from clickhouse_byoc.warehouses.manifests.service import ACTIVATOR_SELECTOR
 from tests.control.warehouses.samples import READER

@@ -5,11 +5,11 @@ import pytest
 from clickhouse_byoc.contract.backup import (
     Backup,
     BackupPhase,
-    BackupPlan,
     BackupReason,
     BackupType,
     RequestedType,
 )
+from clickhouse_byoc.contract.backup_plan import BackupPlan
 from clickhouse_byoc.warehouses.backups.chain import choose_base
 from clickhouse_byoc.warehouses.backups.decision import (
     BackupAction,

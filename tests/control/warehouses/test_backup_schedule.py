@@ -4,7 +4,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from clickhouse_byoc.contract.backup import Backup, BackupPlan
+from clickhouse_byoc.contract.backup import Backup
+from clickhouse_byoc.contract.backup_plan import BackupPlan
 from clickhouse_byoc.contract.limits import PERIOD_HOURS
 from clickhouse_byoc.warehouses.backups.schedule import next_due
 from tests.control.warehouses.backup_samples import WAITING, scheduled

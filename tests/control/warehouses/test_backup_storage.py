@@ -6,9 +6,10 @@ from xml.etree import ElementTree
 
 import pytest
 
-from clickhouse_byoc.contract.backup import BackupPlan, OwnBucket
-from clickhouse_byoc.contract.model import Disk, Warehouse
+from clickhouse_byoc.contract.backup_plan import BackupPlan, OwnBucket
+from clickhouse_byoc.contract.model import Warehouse
 from clickhouse_byoc.contract.restore import Restore, RestorePhase
+from clickhouse_byoc.contract.warehouse_spec import Disk
 from clickhouse_byoc.warehouses.backups.statements import backup, restore_data, restore_structure
 from clickhouse_byoc.warehouses.backups.storage import backup_place
 from clickhouse_byoc.warehouses.manifests.replica import pod_spec, spec_hash

@@ -11,8 +11,9 @@ from lightkube.models.meta_v1 import ObjectMeta
 from lightkube.resources.core_v1 import Pod, ServiceAccount
 from lightkube.resources.policy_v1 import PodDisruptionBudget
 
-from clickhouse_byoc.contract.model import Desired, Front
+from clickhouse_byoc.contract.model import Front
 from clickhouse_byoc.contract.names import SERVING_LABEL
+from clickhouse_byoc.contract.service_spec import Desired
 from clickhouse_byoc.controller.kubernetes.client import KubeClient
 from clickhouse_byoc.warehouses.manifests.parts import Manifest
 from clickhouse_byoc.warehouses.manifests.replica import replica_manifests

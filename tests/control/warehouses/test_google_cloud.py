@@ -10,9 +10,10 @@ import pytest
 
 from clickhouse_byoc.clouds.gcp.backup_store import GcsStore
 from clickhouse_byoc.clouds.gcp.servers import gcs_servers
-from clickhouse_byoc.contract.backup import BackupPlan, OwnBucket
+from clickhouse_byoc.contract.backup_plan import BackupPlan, OwnBucket
 from clickhouse_byoc.contract.backup_record import backup_status
-from clickhouse_byoc.contract.model import Disk, Encryption, Warehouse
+from clickhouse_byoc.contract.model import Warehouse
+from clickhouse_byoc.contract.warehouse_spec import Disk, Encryption
 from clickhouse_byoc.warehouses.admission import Refusal, admit
 from clickhouse_byoc.warehouses.manifests.replica import pod_spec
 from clickhouse_byoc.warehouses.server.config import server_config

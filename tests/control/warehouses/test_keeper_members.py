@@ -302,4 +302,4 @@ def test_the_record_is_read_back_as_it_was_written() -> None:
     )
     rows = ensemble_rows(ensemble, ready=(1, 2))
     assert ensemble_from(rows) == ensemble
-    assert [row["ready"] for row in rows] == [True, True, False, False]
+    assert [row.ready for row in rows] == [True, True, False, False]

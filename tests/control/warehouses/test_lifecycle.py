@@ -5,11 +5,12 @@ from datetime import timedelta
 
 import pytest
 
-from clickhouse_byoc.contract.model import Access, Desired, Retention
+from clickhouse_byoc.contract.service_spec import Access, Desired
+from clickhouse_byoc.contract.service_status import Phase
+from clickhouse_byoc.contract.warehouse_spec import Retention
 from clickhouse_byoc.scaling.replicas import ObservedReplicas, PodPhase, Probe, ReplicaSeen
 from clickhouse_byoc.scaling.steps import Action, Reason, WantedReplicas
 from clickhouse_byoc.warehouses.admission import ACCEPTED, Refusal, Verdict
-from clickhouse_byoc.warehouses.lifecycle.phases import Phase
 from clickhouse_byoc.warehouses.lifecycle.service import Decision, ServiceSeen, decide
 from tests.control.warehouses.samples import LAKE, MAIN, NOW, READER
 

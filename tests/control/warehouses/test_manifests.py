@@ -11,17 +11,9 @@ from xml.etree import ElementTree
 import pytest
 
 from clickhouse_byoc.contract.image_names import image_of
-from clickhouse_byoc.contract.model import (
-    AllowedNetwork,
-    Deployment,
-    Disk,
-    Encryption,
-    Front,
-    Service,
-    Size,
-    Tls,
-    Warehouse,
-)
+from clickhouse_byoc.contract.model import Deployment, Front, Service, Warehouse
+from clickhouse_byoc.contract.service_spec import AllowedNetwork, Size, Tls
+from clickhouse_byoc.contract.warehouse_spec import Disk, Encryption
 from clickhouse_byoc.controller.kubernetes.client import KubeClient
 from clickhouse_byoc.local.kubelet.pods.env import LISTENING_EVERYWHERE
 from clickhouse_byoc.warehouses.keeper.manifests import keeper_manifests

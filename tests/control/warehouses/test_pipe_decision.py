@@ -6,10 +6,10 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
-from clickhouse_byoc.contract.model import Access, Desired
 from clickhouse_byoc.contract.pipes.objects import pipe_from
 from clickhouse_byoc.contract.pipes.status import Figures, PipeStatus
 from clickhouse_byoc.contract.pipes.status import PipePhase as Phase
+from clickhouse_byoc.contract.service_spec import Access, Desired
 from clickhouse_byoc.warehouses.pipes import files, kafka
 from clickhouse_byoc.warehouses.pipes.connection import bucket_connection, without_credentials
 from clickhouse_byoc.warehouses.pipes.decision import (

@@ -7,19 +7,19 @@ from datetime import timedelta
 
 import pytest
 
-from clickhouse_byoc.contract.model import Desired, Front, Idle, Requests
+from clickhouse_byoc.contract.model import Front, Requests
+from clickhouse_byoc.contract.service_spec import Desired, Idle
+from clickhouse_byoc.contract.service_status import IdleMemory, Phase
 from clickhouse_byoc.scaling.idling import Awake
 from clickhouse_byoc.scaling.replicas import ObservedReplicas, PodPhase, Probe, ReplicaSeen
 from clickhouse_byoc.scaling.steps import Action, Reason, WantedReplicas
 from clickhouse_byoc.warehouses.lifecycle.client_routing import activator_port, front_of
 from clickhouse_byoc.warehouses.lifecycle.idle_state import (
     SLEEP_REQUEST_LIFETIME,
-    IdleMemory,
     awake,
     falling_asleep,
     with_sleep_request,
 )
-from clickhouse_byoc.warehouses.lifecycle.phases import Phase
 from clickhouse_byoc.warehouses.lifecycle.sleep_steps import (
     PRIMARY_FIRST,
     Rest,

@@ -4,6 +4,7 @@ from datetime import UTC, datetime, timedelta
 import pytest
 
 from clickhouse_byoc.contract.backup import Backup, TableFigures
+from clickhouse_byoc.contract.backup_plan import BackupLocation
 from clickhouse_byoc.contract.restore import (
     Restore,
     RestoreFrom,
@@ -69,7 +70,7 @@ def test_choice(
 
 
 def test_one_of_another_cluster_needs_no_object() -> None:
-    restore = choose(RestoreFrom(location=PLACE, path="b-1/1"), [])
+    restore = choose(RestoreFrom(location=BackupLocation(**vars(PLACE), path="b-1/1")), [])
     assert (restore.place, restore.path) == (PLACE, "b-1/1")
     assert restore.phase is RestorePhase.CHOSEN
 

@@ -5,7 +5,9 @@ from xml.etree import ElementTree
 
 import pytest
 
-from clickhouse_byoc.contract.model import Disk, Service, Size, Warehouse
+from clickhouse_byoc.contract.model import Service, Warehouse
+from clickhouse_byoc.contract.service_spec import Size
+from clickhouse_byoc.contract.warehouse_spec import Disk
 from clickhouse_byoc.local.clickhouse.startup_checks import MERGE_TREE_DEFAULTS
 from clickhouse_byoc.local.kubelet.pods.env import LISTENING_EVERYWHERE
 from clickhouse_byoc.scaling.time_limits import Limits

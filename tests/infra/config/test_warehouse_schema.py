@@ -8,8 +8,8 @@ from clickhouse_byoc.contract import model
 from clickhouse_byoc.contract.releases import Channel
 from clickhouse_byoc.contract.schemas.defaults import field_of
 from clickhouse_byoc.contract.schemas.parts import Schema
-from clickhouse_byoc.contract.schemas.service import SPEC as SERVICE
-from clickhouse_byoc.contract.schemas.warehouse import SPEC as WAREHOUSE
+from clickhouse_byoc.contract.service_spec import SPEC as SERVICE
+from clickhouse_byoc.contract.warehouse_spec import SPEC as WAREHOUSE
 from clickhouse_byoc.infra.config import warehouses as config
 
 CHOICES = [

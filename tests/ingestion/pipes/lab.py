@@ -25,8 +25,9 @@ from clickhouse_byoc.contract.names import (
     SERVING_LABEL,
     WAREHOUSE_LABEL,
 )
-from clickhouse_byoc.contract.pipes.model import Pipe, SourceKind
+from clickhouse_byoc.contract.pipes.model import Pipe
 from clickhouse_byoc.contract.pipes.objects import pipe_from
+from clickhouse_byoc.contract.pipes.sources import SourceKind
 from clickhouse_byoc.contract.pipes.status import PipeStatus
 from clickhouse_byoc.controller.clickhouse.sql_client import HttpSql
 from clickhouse_byoc.controller.cluster import Key

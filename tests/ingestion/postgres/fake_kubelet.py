@@ -12,7 +12,7 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from clickhouse_byoc.contract.names import APP_LABEL, NAMESPACE
-from clickhouse_byoc.contract.pipes.model import SourceKind
+from clickhouse_byoc.contract.pipes.sources import SourceKind
 from clickhouse_byoc.controller.clickhouse.sql_client import HttpSql
 from clickhouse_byoc.controller.pipes.postgres import CATALOG_TIMEOUT, PostgresDriver
 from clickhouse_byoc.local.debezium import IMAGE_ENV

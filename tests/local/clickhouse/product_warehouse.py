@@ -8,7 +8,8 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from pathlib import Path
 
-from clickhouse_byoc.contract.model import Access, Service
+from clickhouse_byoc.contract.model import Service
+from clickhouse_byoc.contract.service_spec import Access
 from clickhouse_byoc.local.clickhouse.engine import Engine
 from clickhouse_byoc.warehouses.manifests.own_config import SETTINGS_PATH
 from clickhouse_byoc.warehouses.manifests.replica import config_files

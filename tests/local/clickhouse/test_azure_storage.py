@@ -17,9 +17,9 @@ from clickhouse_byoc.clouds.azure.backup_store import BlobStore as BackupStore
 from clickhouse_byoc.clouds.azure.container import Container
 from clickhouse_byoc.clouds.azure.data_bucket import BlobBucket
 from clickhouse_byoc.clouds.azure.signer import connection_string
-from clickhouse_byoc.contract.model import Disk, Encryption
 from clickhouse_byoc.contract.server_cloud import StorageType
 from clickhouse_byoc.contract.storage_events import EVENTS
+from clickhouse_byoc.contract.warehouse_spec import Disk, Encryption
 from clickhouse_byoc.controller.backups.files import BackupFiles
 from clickhouse_byoc.local.clickhouse.engine import Engine
 from clickhouse_byoc.operations.verification.checks.storage import GENERATED_ROWS_QUERY, checksum_of

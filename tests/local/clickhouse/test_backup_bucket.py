@@ -11,8 +11,8 @@ from pathlib import Path
 import pytest
 
 from clickhouse_byoc.clouds.aws.servers import s3_servers
-from clickhouse_byoc.contract.backup import BackupPlan
-from clickhouse_byoc.contract.model import Disk
+from clickhouse_byoc.contract.backup_plan import BackupPlan
+from clickhouse_byoc.contract.warehouse_spec import Disk
 from clickhouse_byoc.local.clickhouse.engine import Engine
 from clickhouse_byoc.warehouses.backups.storage import allowed_disks, places
 from clickhouse_byoc.warehouses.server.config import tables

@@ -12,7 +12,7 @@ import pytest
 from moto.moto_server.werkzeug_app import DomainDispatcherApplication
 
 from clickhouse_byoc.contract.loss import Loss
-from clickhouse_byoc.contract.model import Disk, Encryption
+from clickhouse_byoc.contract.warehouse_spec import Disk, Encryption
 from clickhouse_byoc.controller.clickhouse.sql_client import HttpSql
 from clickhouse_byoc.controller.health.loss_survey import read_replica
 from clickhouse_byoc.controller.health.write_checks import check_replica

@@ -13,8 +13,8 @@ import pytest
 from clickhouse_byoc.collector.sweep import SweepOrder, sweep
 from clickhouse_byoc.collector.undo import undo_sweep
 from clickhouse_byoc.collector.volume import read_references, store_list
-from clickhouse_byoc.contract.model import Disk, Encryption
 from clickhouse_byoc.contract.storage import StorageReport
+from clickhouse_byoc.contract.warehouse_spec import Disk, Encryption
 from clickhouse_byoc.controller.clickhouse.sql_client import SqlError
 from clickhouse_byoc.local.clickhouse.engine import Engine
 from clickhouse_byoc.warehouses.backups.statements import SELF_CONTAINED

@@ -11,8 +11,8 @@ from functools import partial
 
 import pytest
 
-from clickhouse_byoc.contract.model import Disk
 from clickhouse_byoc.contract.server_cloud import StorageType
+from clickhouse_byoc.contract.warehouse_spec import Disk
 from clickhouse_byoc.controller.clickhouse.sql_client import HttpSql
 from clickhouse_byoc.controller.health.late_mutations import set_thresholds, unfinished_mutations
 from clickhouse_byoc.costs.activity import COUNTERS

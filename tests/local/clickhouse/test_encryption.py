@@ -16,8 +16,9 @@ from moto.server import ThreadedMotoServer
 from clickhouse_byoc.clouds.aws.data_keys import KmsKeys
 from clickhouse_byoc.clouds.aws.key_opener import KmsOpener
 from clickhouse_byoc.clouds.aws.servers import s3_servers
-from clickhouse_byoc.contract.backup import BackupPlan
-from clickhouse_byoc.contract.model import Deployment, Disk, Encryption
+from clickhouse_byoc.contract.backup_plan import BackupPlan
+from clickhouse_byoc.contract.model import Deployment
+from clickhouse_byoc.contract.warehouse_spec import Disk, Encryption
 from clickhouse_byoc.data_keys.opener import open_keys, write_keys
 from clickhouse_byoc.local.clickhouse.engine import Engine
 from clickhouse_byoc.warehouses.backups.statements import SELF_CONTAINED

@@ -11,8 +11,9 @@ import httpx
 import pytest
 
 from clickhouse_byoc.clouds.gcp.servers import gcs_servers
-from clickhouse_byoc.contract.backup import BackupPlan
-from clickhouse_byoc.contract.model import Deployment, Disk
+from clickhouse_byoc.contract.backup_plan import BackupPlan
+from clickhouse_byoc.contract.model import Deployment
+from clickhouse_byoc.contract.warehouse_spec import Disk
 from clickhouse_byoc.local.clickhouse.engine import Engine
 from clickhouse_byoc.warehouses.backups.storage import allowed_disks, backup_place
 from clickhouse_byoc.warehouses.server.storage_profiles import POLICY, storage_configuration

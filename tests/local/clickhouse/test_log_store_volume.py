@@ -11,7 +11,7 @@ import pytest
 from moto.server import ThreadedMotoServer
 
 from clickhouse_byoc.clouds.aws.servers import s3_servers
-from clickhouse_byoc.contract.model import Disk
+from clickhouse_byoc.contract.warehouse_spec import Disk
 from clickhouse_byoc.infra.log_store import VOLUME_GIB
 from clickhouse_byoc.local.clickhouse.engine import Engine
 from clickhouse_byoc.warehouses.server.storage_profiles import POLICY, storage_configuration

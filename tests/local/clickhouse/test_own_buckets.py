@@ -14,7 +14,7 @@ import pytest
 from clickhouse_byoc.clouds.aws.backup_store import S3Store, s3_client
 from clickhouse_byoc.clouds.aws.servers import s3_servers
 from clickhouse_byoc.clouds.object_store import StoreError
-from clickhouse_byoc.contract.backup import BackupPlan, OwnBucket
+from clickhouse_byoc.contract.backup_plan import BackupPlan, OwnBucket
 from clickhouse_byoc.local.clickhouse.engine import Engine
 from clickhouse_byoc.operations.aws.bucket_role import (
     backup_role_trust,

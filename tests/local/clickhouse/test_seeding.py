@@ -12,7 +12,8 @@ from typing import Any
 
 import pytest
 
-from clickhouse_byoc.contract.model import Disk, Encryption, Service
+from clickhouse_byoc.contract.model import Service
+from clickhouse_byoc.contract.warehouse_spec import Disk, Encryption
 from clickhouse_byoc.controller.clickhouse.sql_client import HttpSql
 from clickhouse_byoc.controller.seeding.checks import SeedChecks
 from clickhouse_byoc.controller.seeding.registry import KeeperRegistry

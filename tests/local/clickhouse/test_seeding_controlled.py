@@ -13,8 +13,8 @@ from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any
 
-from clickhouse_byoc.contract.model import Disk
 from clickhouse_byoc.contract.names import GROUP, REPLICA_LABEL
+from clickhouse_byoc.contract.warehouse_spec import Disk
 from clickhouse_byoc.controller.clickhouse.databases.sql_databases import SqlDatabases
 from clickhouse_byoc.local.clickhouse.engine import Engine
 from tests.control.controller.memory_kube import condition

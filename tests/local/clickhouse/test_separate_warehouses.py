@@ -11,7 +11,7 @@ from functools import partial
 
 import pytest
 
-from clickhouse_byoc.contract.model import Disk
+from clickhouse_byoc.contract.warehouse_spec import Disk
 from clickhouse_byoc.local.clickhouse.engine import Engine
 from clickhouse_byoc.operations.verification.checks import identity as check
 from clickhouse_byoc.operations.verification.results import Status

@@ -7,9 +7,10 @@ from datetime import timedelta
 from clickhouse_byoc.contract.keeper_ensemble import Standing, first_members
 from clickhouse_byoc.contract.model import Warehouse
 from clickhouse_byoc.contract.releases import Images
+from clickhouse_byoc.contract.service_status import State
 from clickhouse_byoc.controller.cluster import Cluster, WarehouseObservation
 from clickhouse_byoc.controller.reconcile.service import World
-from clickhouse_byoc.scaling.steps import Action, Reason, State, Step
+from clickhouse_byoc.scaling.steps import Action, Reason, Step
 from clickhouse_byoc.warehouses.keeper.members import (
     EnsembleSeen,
     MemberSeen,

@@ -10,6 +10,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field
 from itertools import count
 
+from clickhouse_byoc.contract.service_status import State
 from clickhouse_byoc.errors import OperationError
 from clickhouse_byoc.operations.services.changes import Memory
 from clickhouse_byoc.operations.verification.checks.check import Check
@@ -18,7 +19,6 @@ from clickhouse_byoc.operations.verification.plan import FIRST_SIZE, Size
 from clickhouse_byoc.operations.verification.results import Verdict, failed, ok
 from clickhouse_byoc.operations.verification.scratch import SQL_TIMEOUT_S, Answer, Scratch
 from clickhouse_byoc.operations.verification.seeding.replacement import new_replacement
-from clickhouse_byoc.scaling.steps import State
 
 TABLE, BATCH_ROWS = "load", 1_000
 PAUSE_S = 0.5

@@ -10,6 +10,7 @@ from functools import cache
 
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.names import NAMESPACE, REPLICA_LABEL, SEED, SERVICE_LABEL
+from clickhouse_byoc.contract.service_status import service_status_of
 from clickhouse_byoc.errors import OperationError
 from clickhouse_byoc.operations.cluster import STATEFUL_SET
 from clickhouse_byoc.operations.services import state as service_state
@@ -125,7 +126,7 @@ def new_replacement(scratch: Scratch) -> Replacement:
 
 
 def image_of_service(scratch: Scratch) -> str:
-    return str(scratch.services.document(scratch.name)["status"]["image"])
+    return service_status_of(scratch.services.document(scratch.name)).image
 
 
 def asker(scratch: Scratch) -> Ask:

@@ -19,8 +19,17 @@ from pydantic import (
 )
 from pydantic_core import PydanticOmit
 
-from clickhouse_byoc.contract.pipes import postgres, schema
-from clickhouse_byoc.contract.pipes.model import BucketAuthentication, KafkaAuthentication
+from clickhouse_byoc.contract.pipes import postgres
+from clickhouse_byoc.contract.pipes.model import ENGINES, SETTING_RANGES
+from clickhouse_byoc.contract.pipes.sources import (
+    BUCKET_FORMATS,
+    BUCKET_TYPES,
+    COMPRESSIONS,
+    KAFKA_FORMATS,
+    KAFKA_TYPES,
+    BucketAuthentication,
+    KafkaAuthentication,
+)
 from clickhouse_byoc.server.api.bodies import Body
 
 
@@ -89,11 +98,11 @@ SentCredentials = Annotated[Credentials | None, Field(exclude=True)]
 class ObjectStorage(Body):
     verbatim: ClassVar = ("delimiter",)
 
-    type: Annotated[str | None, one_of(*schema.BUCKET_TYPES)] = None
-    format: Annotated[str | None, one_of(*schema.BUCKET_FORMATS)] = None
+    type: Annotated[str | None, one_of(*BUCKET_TYPES)] = None
+    format: Annotated[str | None, one_of(*BUCKET_FORMATS)] = None
     url: str | None = None
     delimiter: str | None = None
-    compression: Annotated[str | None, one_of(*schema.COMPRESSIONS)] = None
+    compression: Annotated[str | None, one_of(*COMPRESSIONS)] = None
     is_continuous: bool | None = None
     start_after: Annotated[str | None, unsupported("Narrow the url")] = None
     authentication: Annotated[
@@ -133,8 +142,8 @@ class SchemaRegistry(Body):
 class Kafka(Body):
     verbatim: ClassVar = ("ca_certificate",)
 
-    type: Annotated[str | None, one_of(*schema.KAFKA_TYPES)] = None
-    format: Annotated[str | None, one_of(*schema.KAFKA_FORMATS)] = None
+    type: Annotated[str | None, one_of(*KAFKA_TYPES)] = None
+    format: Annotated[str | None, one_of(*KAFKA_FORMATS)] = None
     brokers: str | None = None
     topics: str | None = None
     consumer_group: str | None = None
@@ -223,7 +232,7 @@ class Column(Body):
 
 
 class Engine(Body):
-    type: Annotated[str | None, one_of(*schema.ENGINES)] = None
+    type: Annotated[str | None, one_of(*ENGINES)] = None
     version_column_id: str | None = None
     column_ids: list[str] | None = None
 
@@ -281,7 +290,7 @@ OTHER_SETTINGS = (
 SETTING_FIELDS: dict[str, Any] = {
     **{
         name: (int | None, Field(None, ge=least, le=most))
-        for name, (_, least, most) in schema.SETTING_RANGES.items()
+        for name, (_, least, most) in SETTING_RANGES.items()
     },
     **dict.fromkeys(
         OTHER_SETTINGS,

@@ -14,9 +14,9 @@ from uuid import UUID
 from fastapi import APIRouter, Response
 
 from clickhouse_byoc.contract.documents import Document
-from clickhouse_byoc.contract.pipes.model import SourceKind
 from clickhouse_byoc.contract.pipes.objects import pipe_from, service_name_of
 from clickhouse_byoc.contract.pipes.sections import sections_of
+from clickhouse_byoc.contract.pipes.sources import SourceKind
 from clickhouse_byoc.contract.unreadable import parse_readable
 from clickhouse_byoc.errors import InvalidRequestError, NotFoundError
 from clickhouse_byoc.operations.pipes.pipes import NewPipe, Pipes

@@ -7,8 +7,8 @@ from typing import Any
 from pydantic import BaseModel, SecretStr
 
 from clickhouse_byoc.contract.documents import Document, ReadOnlyDocument
-from clickhouse_byoc.contract.pipes.model import BucketAuthentication, Credential
 from clickhouse_byoc.contract.pipes.sections import PipeSections
+from clickhouse_byoc.contract.pipes.sources import BucketAuthentication, Credential
 from clickhouse_byoc.errors import InvalidRequestError
 from clickhouse_byoc.operations.services.changes import apply_patch
 from clickhouse_byoc.server.api.pipes.bodies import (

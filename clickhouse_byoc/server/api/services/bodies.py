@@ -16,7 +16,7 @@ from clickhouse_byoc.contract.limits import (
     MAX_OLD_PASSWORD_MINUTES,
     MAX_RULE_NAME_LENGTH,
 )
-from clickhouse_byoc.contract.schemas.service import MAX_TAGS, TAG_KEY, TAG_VALUE
+from clickhouse_byoc.contract.service_spec import MAX_TAGS, TAG_KEY, TAG_VALUE
 from clickhouse_byoc.operations.services.allowlist import Network, cidr_of
 from clickhouse_byoc.operations.services.scaling import Scaling
 from clickhouse_byoc.operations.services.weekly_schedule import WeeklyEntry

@@ -11,6 +11,7 @@ from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.objects import service_from
 from clickhouse_byoc.contract.releases import WINDOW_HOURS
 from clickhouse_byoc.contract.scaling import DAYS
+from clickhouse_byoc.contract.service_status import service_status_of
 from clickhouse_byoc.operations.services.changes import apply_patch
 from clickhouse_byoc.operations.services.estimates import duration_of_change
 from clickhouse_byoc.operations.services.scaling import Scaling, scaling_patch
@@ -97,7 +98,7 @@ def replace_schedule(access: Scaler, asked: ScheduleBody) -> Response:
     )
     access.record("service_update_autoscaling_schedule", service_id=access.service_id)
     return success(
-        access.request, schedule_document(service_from(changed), changed.get("status") or {})
+        access.request, schedule_document(service_from(changed), service_status_of(changed))
     )
 
 

@@ -12,7 +12,7 @@ from pydantic import Field, field_validator
 from clickhouse_byoc.contract.documents import UNKNOWN, Document
 from clickhouse_byoc.contract.objects import requested_warehouse
 from clickhouse_byoc.contract.releases import Release
-from clickhouse_byoc.contract.schemas.warehouse import VERSION_PATTERN
+from clickhouse_byoc.contract.warehouse_spec import VERSION_PATTERN
 from clickhouse_byoc.errors import OperationError
 from clickhouse_byoc.infra.end_of_support.dates import clickhouse_end
 from clickhouse_byoc.operations.cluster import SERVICE as SERVICE_KIND

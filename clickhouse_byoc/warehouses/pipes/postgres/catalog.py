@@ -5,8 +5,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from clickhouse_byoc.contract.pipes.model import Credential
 from clickhouse_byoc.contract.pipes.postgres import PostgresSource, TableMapping
+from clickhouse_byoc.contract.pipes.sources import Credential
 from clickhouse_byoc.warehouses.server.statements import identifier, literal
 
 CONNECT_TIMEOUT_S = 4

@@ -5,7 +5,8 @@ from collections.abc import Iterable, Mapping
 from enum import StrEnum
 from urllib.parse import urlencode
 
-from clickhouse_byoc.contract.pipes.model import Credential, Pipe
+from clickhouse_byoc.contract.pipes.model import Pipe
+from clickhouse_byoc.contract.pipes.sources import Credential
 from clickhouse_byoc.warehouses.pipes.postgres.load import (
     Load,
     publication_of,
