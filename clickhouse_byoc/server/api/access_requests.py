@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from datetime import datetime, timedelta
-from typing import Annotated, Any, Literal
+from typing import Annotated, Literal
 from uuid import UUID
 
 from fastapi import APIRouter, Response
@@ -23,6 +23,7 @@ from clickhouse_byoc.operations.access.view import AccessPolicyView, AccessReque
 from clickhouse_byoc.operations.cluster import SERVICE
 from clickhouse_byoc.server.api.access import OrganizationAccess, on_organization
 from clickhouse_byoc.server.api.answers import infrastructures as answers
+from clickhouse_byoc.server.api.answers.base import as_stored
 from clickhouse_byoc.server.api.bodies import Body
 from clickhouse_byoc.server.api.describing import describe
 from clickhouse_byoc.server.api.problems import ApiError, Problem
@@ -71,7 +72,8 @@ def requests(access: Viewer) -> Response:
         for infrastructure in access.plane.clusters.infrastructures(access.organization_id)
         for each in readable_requests(access, infrastructure)
     ]
-    return success(access.request, sorted(found, key=lambda each: each["createdAt"], reverse=True))
+    found.sort(key=lambda each: each.created_at, reverse=True)
+    return success(access.request, found)
 
 
 def readable_requests(
@@ -123,18 +125,13 @@ def credentials(access: Requester, infrastructure_id: UUID, name: str) -> Respon
     """Only for the person who asked, while the access is active."""
     infrastructure = infrastructure_of(access, infrastructure_id)
     found = operations(access, infrastructure).credentials(name)
-    sql = found.sql and {
-        "host": found.sql.host,
-        "tailnetHost": found.sql.tailnet_host,
-        "user": found.sql.user,
-        "password": found.sql.password,
-    }
-    result = {
-        "expiresAt": found.expires_at,
-        "kubeconfig": found.kubeconfig,
-        "sql": sql,
-        "monitoring": found.monitoring,
-    }
+    sql = answers.SqlAccess.from_record(found.sql) if found.sql else None
+    result = answers.AccessCredentials(
+        expires_at=found.expires_at,
+        kubeconfig=found.kubeconfig,
+        sql=sql,
+        monitoring=found.monitoring,
+    )
     return success(access.request, result)
 
 
@@ -156,7 +153,7 @@ def change_policy(access: Manager, infrastructure_id: UUID, body: NewPolicy) -> 
     access.record(
         "byoc_infrastructure_update_customer_authorized_access",
         infrastructure_id=infrastructure_id,
-        after={"mode": found["mode"]},
+        after={"mode": found.mode},
     )
     return success(access.request, found)
 
@@ -202,31 +199,31 @@ def record(
     access.record(type_, infrastructure_id=infrastructure.id, after=after)
 
 
-def document(infrastructure: Infrastructure, view: AccessRequestView) -> dict[str, Any]:
-    return {
-        "id": f"{infrastructure.id}/{view.name}",
-        "infrastructureId": infrastructure.id,
-        "name": view.name,
-        "requester": view.requester,
-        "service": view.service or None,
-        "scopes": view.scopes,
-        "reason": view.reason,
-        "durationMinutes": view.duration_seconds // 60,
-        "phase": view.phase,
-        "message": view.message or None,
-        "decidedBy": view.decided_by or None,
-        "createdAt": view.created_at,
-        "expiresAt": view.expires_at,
-        "endedAt": view.ended_at,
-        "log": [{"at": each.at, "by": each.by, "what": each.what} for each in view.log],
-    }
+def document(infrastructure: Infrastructure, view: AccessRequestView) -> answers.AccessRequest:
+    return answers.AccessRequest(
+        id=f"{infrastructure.id}/{view.name}",
+        infrastructure_id=infrastructure.id,
+        name=view.name,
+        requester=view.requester,
+        service=view.service or None,
+        scopes=view.scopes,
+        reason=view.reason,
+        duration_minutes=view.duration_seconds // 60,
+        phase=view.phase,
+        message=view.message or None,
+        decided_by=view.decided_by or None,
+        created_at=as_stored(view.created_at),
+        expires_at=view.expires_at,
+        ended_at=view.ended_at,
+        log=[answers.AccessLogEntry.from_record(each) for each in view.log],
+    )
 
 
-def policy_document(view: AccessPolicyView) -> dict[str, Any]:
-    return {
-        "mode": view.mode,
-        "startTimestamp": view.start,
-        "durationSeconds": view.duration_seconds,
-        "allowed": view.allowed,
-        "windowEndTimestamp": view.end,
-    }
+def policy_document(view: AccessPolicyView) -> answers.AccessPolicy:
+    return answers.AccessPolicy(
+        mode=view.mode,
+        start_timestamp=view.start,
+        duration_seconds=view.duration_seconds,
+        allowed=view.allowed,
+        window_end_timestamp=view.end,
+    )

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from datetime import UTC, date, datetime, time
-from typing import Annotated, Any
+from typing import Annotated
 from uuid import UUID
 
 from fastapi import APIRouter, Query, Response
@@ -87,21 +87,25 @@ def parse_end(text: str, field: str) -> datetime:
     return datetime.combine(moment, time.max, UTC) if is_day else moment
 
 
-def document(found: Activity) -> dict[str, Any]:
-    """`before`, `after`, `infrastructureId` and `serviceName` are additions to the API."""
-    return {
-        **found.details,
-        "id": found.id,
-        "createdAt": found.created_at,
-        "type": found.type,
-        "actorType": found.actor_kind,
-        "actorId": found.actor_id,
-        "actorDetails": found.actor_details,
-        "actorIpAddress": found.address,
-        "organizationId": found.organization_id,
-        "serviceId": found.service_id,
-        "infrastructureId": found.infrastructure_id,
-        "userAgent": found.user_agent,
-        "before": found.before,
-        "after": found.after,
-    }
+def document(found: Activity) -> answers.Activity:
+    return answers.Activity(
+        service_name=found.details.get("serviceName"),
+        target_key_id=found.details.get("targetKeyId"),
+        key_update_type=found.details.get("keyUpdateType"),
+        target_actor_ids=found.details.get("targetActorIds"),
+        target_role_ids=found.details.get("targetRoleIds"),
+        target_role_names=found.details.get("targetRoleNames"),
+        id=found.id,
+        created_at=found.created_at,
+        type=found.type,
+        actor_type=found.actor_kind,
+        actor_id=found.actor_id,
+        actor_details=found.actor_details,
+        actor_ip_address=found.address,
+        organization_id=found.organization_id,
+        service_id=found.service_id,
+        infrastructure_id=found.infrastructure_id,
+        user_agent=found.user_agent,
+        before=found.before,
+        after=found.after,
+    )

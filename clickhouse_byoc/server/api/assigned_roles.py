@@ -3,20 +3,21 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
-from typing import Any
+from typing import Literal
 from uuid import UUID
 
+from clickhouse_byoc.server.api.answers import identity as answers
 from clickhouse_byoc.server.identity.assigned_roles import AssignedRole
 from clickhouse_byoc.server.identity.system_roles import SYSTEM_ROLES
 
 
-def role_documents(roles: Iterable[AssignedRole]) -> list[dict[str, Any]]:
+def role_documents(roles: Iterable[AssignedRole]) -> list[answers.AssignedRole]:
     return [
-        {
-            "roleId": each.id,
-            "roleName": each.name,
-            "roleType": "system" if each.is_system else "custom",
-        }
+        answers.AssignedRole(
+            role_id=each.id,
+            role_name=each.name,
+            role_type="system" if each.is_system else "custom",
+        )
         for each in roles
     ]
 
@@ -25,10 +26,10 @@ def legacy_names(roles: Iterable[AssignedRole]) -> list[str]:
     return [each.legacy_name for each in roles if each.legacy_name]
 
 
-def person_role(roles: Iterable[AssignedRole]) -> str | None:
+def person_role(roles: Iterable[AssignedRole]) -> Literal["admin", "developer"] | None:
     """The deprecated `role` of members and invitations: the first that fits."""
     names = legacy_names(roles)
-    return next((each for each in ("admin", "developer") if each in names), None)
+    return "admin" if "admin" in names else "developer" if "developer" in names else None
 
 
 def wanted_roles(

@@ -4,7 +4,8 @@ there."""
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Annotated, Any
+from dataclasses import replace
+from typing import Annotated, Any, Literal
 from uuid import UUID
 
 from fastapi import APIRouter, Response
@@ -24,6 +25,7 @@ from clickhouse_byoc.operations.cluster import BACKUP
 from clickhouse_byoc.operations.warehouses.warehouses import Warehouses
 from clickhouse_byoc.server.api.access import ServiceAccess, on_service
 from clickhouse_byoc.server.api.answers import data as answers
+from clickhouse_byoc.server.api.answers.base import as_stored
 from clickhouse_byoc.server.api.bodies import Body
 from clickhouse_byoc.server.api.describing import describe
 from clickhouse_byoc.server.api.problems import ApiError, Problem
@@ -35,7 +37,7 @@ from clickhouse_byoc.server.identity.permissions import Permission
 from clickhouse_byoc.warehouses.backups.chain import dependents
 
 SERVICE_PATH = "/organizations/{organization_id}/services/{service_id}"
-STATUSES = {
+STATUSES: dict[BackupPhase, Literal["in_progress", "done", "error"]] = {
     BackupPhase.DONE: "done",
     BackupPhase.INCOMPLETE: "error",
     BackupPhase.FAILED: "error",
@@ -100,7 +102,7 @@ def backup(
 ) -> Response:
     found = require_backup(access, backup_id)
     result = document(access, found)
-    result["details"] |= contents(access, found)
+    result.details = with_contents(result.details, access, found)
     return success(access.request, result)
 
 
@@ -141,7 +143,7 @@ def configuration(
     plan = access.service.warehouse_spec.backup
     next_at = warehouse_status_of(access.service.warehouse).backups.next_at
     return success(
-        access.request, configuration_document(section_of(plan)) | {"nextBackupAt": next_at}
+        access.request, replace(configuration_document(section_of(plan)), next_backup_at=next_at)
     )
 
 
@@ -160,8 +162,8 @@ def configure(
     access.record(
         "service_update_backup_configuration",
         service_id=access.service_id,
-        before=configuration_document(before),
-        after=configuration_document(after),
+        before=vars(configuration_document(before)),
+        after=vars(configuration_document(after)),
     )
     return success(access.request, configuration_document(after))
 
@@ -190,65 +192,68 @@ def backups_of(access: ServiceAccess) -> Backups:
     return Backups(cluster=access.plane.clusters.cluster(access.service.infrastructure))
 
 
-def document(access: ServiceAccess, found: Document) -> dict[str, Any]:
+def document(access: ServiceAccess, found: Document) -> answers.Backup:
     view = backup_view(found)
     started_at = view.started_at or view.created_at
     duration = view.duration_seconds
     status = STATUSES.get(BackupPhase(view.phase), "in_progress")
     if duration is None and started_at is not None and status == "in_progress":
         duration = int((now() - started_at).total_seconds())
-    return {
-        "id": uid_of(found),
-        "status": status,
-        "serviceId": access.service_id,
-        "startedAt": started_at,
-        "finishedAt": view.finished_at,
-        "sizeInBytes": view.size_bytes,
-        "durationInSeconds": duration,
-        "type": view.type or None,
-        "backupName": view.name,
-        "bucket": own_bucket(view, found),
-        "details": {
-            "phase": view.phase,
-            "message": view.message,
-            "trigger": view.trigger,
-            "base": view.base or None,
-            "filesWritten": view.files_written,
-            "totalSizeInBytes": view.total_bytes,
-            "rows": view.rows,
-            "expiresAt": view.expires_at,
-        },
-    }
+    return answers.Backup(
+        id=uid_of(found),
+        status=status,
+        service_id=access.service_id,
+        started_at=started_at,
+        finished_at=view.finished_at,
+        size_in_bytes=view.size_bytes,
+        duration_in_seconds=duration,
+        type=as_stored(view.type or None),
+        backup_name=view.name,
+        bucket=own_bucket(view, found),
+        details=answers.BackupDetails(
+            phase=view.phase,
+            message=view.message,
+            trigger=view.trigger,
+            base=view.base or None,
+            files_written=view.files_written,
+            total_size_in_bytes=view.total_bytes,
+            rows=view.rows,
+            expires_at=view.expires_at,
+        ),
+    )
 
 
-def contents(access: ServiceAccess, found: Document) -> dict[str, Any]:
+def with_contents(
+    details: answers.BackupDetails, access: ServiceAccess, found: Document
+) -> answers.BackupDetails:
     """Returns details too large for a list. `dependents` are the backups that need its files."""
     view = backup_view(found)
     others = parse_readable(backup_from, access.service.state.all(BACKUP))
     own = [each for each in others if each.warehouse == view.warehouse]
     needing = dependents(backup_from(found), own)
-    return {
-        "dependents": sorted(each.name for each in needing if not each.deleting),
-        "notIncluded": view.not_included,
-        "tablesOmitted": view.tables_omitted,
-        "tables": [
-            {"name": f"{t.database}.{t.table}", "rows": t.rows, "sizeInBytes": t.bytes}
+    return replace(
+        details,
+        dependents=sorted(each.name for each in needing if not each.deleting),
+        not_included=view.not_included,
+        tables_omitted=view.tables_omitted,
+        tables=[
+            answers.BackupTable(name=f"{t.database}.{t.table}", rows=t.rows, size_in_bytes=t.bytes)
             for t in view.tables
         ],
-    }
+    )
 
 
-def own_bucket(view: BackupView, found: Document) -> dict[str, Any] | None:
+def own_bucket(view: BackupView, found: Document) -> answers.BackupBucket | None:
     """Returns None unless the bucket is the customer's own and is accessed with a role."""
     place = (found.get("status") or {}).get("place") or {}
     if not place.get("roleArn"):
         return None
-    return {
-        "bucketProvider": "AWS",
-        "bucketPath": view.location,
-        "iamRoleArn": place["roleArn"],
-        "iamRoleSessionName": place.get("roleSessionName"),
-    }
+    return answers.BackupBucket(
+        bucket_provider="AWS",
+        bucket_path=view.location,
+        iam_role_arn=place["roleArn"],
+        iam_role_session_name=place.get("roleSessionName"),
+    )
 
 
 def section_of(plan: BackupPlan) -> dict[str, Any]:
@@ -260,13 +265,13 @@ def section_of(plan: BackupPlan) -> dict[str, Any]:
     }
 
 
-def configuration_document(section: Mapping[str, Any]) -> dict[str, Any]:
+def configuration_document(section: Mapping[str, Any]) -> answers.BackupSchedule:
     plan = read(BackupPlan, section)
-    return {
-        "backupPeriodInHours": int(plan.period.total_seconds() // 3600),
-        "backupRetentionPeriodInHours": plan.retention_hours,
-        "backupStartTime": section.get("startTime"),
-    }
+    return answers.BackupSchedule(
+        backup_period_in_hours=int(plan.period.total_seconds() // 3600),
+        backup_retention_period_in_hours=plan.retention_hours,
+        backup_start_time=section.get("startTime"),
+    )
 
 
 def schedule_change(before: Mapping[str, Any], given: Mapping[str, Any]) -> dict[str, Any]:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import asdict
 from functools import partial
 from typing import Annotated
 from uuid import UUID
@@ -50,15 +49,12 @@ def bill(
     read = read_bill(
         cluster, plane.prices, activity, warehouse=warehouse, service=service, hours=hours
     )
-    result = {
-        "usd": read.usd,
-        "items": [
-            {"item": each.item, "amount": each.amount, "usd": each.usd, "basis": each.basis}
-            for each in read.items
-        ],
-        "shares": list(map(asdict, read.shares)),
-        "savings": [{"change": s.change, "command": s.command, "usd": s.usd} for s in read.savings],
-        "method": read.method,
-        "notes": read.notes,
-    }
+    result = answers.Bill(
+        usd=read.usd,
+        items=list(map(answers.BillItem.from_record, read.items)),
+        shares=list(map(answers.BillShare.from_record, read.shares)),
+        savings=list(map(answers.Saving.from_record, read.savings)),
+        method=read.method,
+        notes=read.notes,
+    )
     return success(access.request, result)

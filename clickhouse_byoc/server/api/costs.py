@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from datetime import date, timedelta
-from typing import Annotated, Any, Literal
+from typing import Annotated, Literal
 from uuid import UUID
 
 from fastapi import APIRouter, Query, Response
@@ -59,10 +59,10 @@ def usage_cost(
         found = [each for each in session.scalars(asked) if has_tags(each.tags, tags)]
     return success(
         access.request,
-        {
-            "grandTotalCHC": round_cost(sum(each.total for each in found)),
-            "costs": [cost_document(each) for each in found],
-        },
+        answers.CostReport(
+            total=round_cost(sum(each.total for each in found)),
+            costs=[cost_document(each) for each in found],
+        ),
     )
 
 
@@ -80,21 +80,21 @@ def usage_cost_summary(
     with access.plane.database.read() as session:
         days = cost_by_day(session, period)
         entities, count = cost_by_entity(session, period, offset=offset, limit=limit)
-    result = {
-        "grandTotalCHC": round_cost(sum(days.values())),
-        "days": [{"date": day, "totalCHC": round_cost(total)} for day, total in days.items()],
-        "entityCount": count,
-        "entities": [
-            {
-                "entityType": "service" if each.service_id else "datawarehouse",
-                "entityId": each.service_id or each.warehouse_id,
-                "entityName": each.name,
-                "metrics": {name: round_cost(value) for name, value in each.metrics.items()},
-                "totalCHC": round_cost(each.total),
-            }
+    result = answers.CostSummary(
+        total=round_cost(sum(days.values())),
+        days=[answers.DayTotal(date=day, total=round_cost(total)) for day, total in days.items()],
+        entity_count=count,
+        entities=[
+            answers.EntityTotal(
+                entity_type="service" if each.service_id else "datawarehouse",
+                entity_id=each.service_id or each.warehouse_id,
+                entity_name=each.name,
+                metrics={name: round_cost(value) for name, value in each.metrics.items()},
+                total=round_cost(each.total),
+            )
             for each in entities
         ],
-    }
+    )
     return success(access.request, result)
 
 
@@ -104,20 +104,20 @@ def report_period(access: OrganizationAccess, from_date: date, to_date: date) ->
     return Period(organization_id=access.organization_id, first=from_date, last=to_date)
 
 
-def cost_document(cost: DailyCost) -> dict[str, Any]:
+def cost_document(cost: DailyCost) -> answers.DailyCost:
     """`feeCHC` is not in the cloud's API: the operator's part of the total."""
-    return {
-        "dataWarehouseId": cost.warehouse_id,
-        "serviceId": cost.service_id,
-        "date": cost.day,
-        "entityType": "service" if cost.service_id else "datawarehouse",
-        "entityId": cost.service_id or cost.warehouse_id,
-        "entityName": cost.name,
-        "metrics": cost.metrics,
-        "totalCHC": cost.total,
-        "feeCHC": cost.fee,
-        "locked": cost.locked,
-    }
+    return answers.DailyCost(
+        data_warehouse_id=cost.warehouse_id,
+        service_id=cost.service_id,
+        date=cost.day,
+        entity_type="service" if cost.service_id else "datawarehouse",
+        entity_id=cost.service_id or cost.warehouse_id,
+        entity_name=cost.name,
+        metrics=cost.metrics,
+        total=cost.total,
+        fee=cost.fee,
+        locked=cost.locked,
+    )
 
 
 class NewDeployment(Body):
@@ -192,14 +192,14 @@ def estimate(
         wanted = cost_of_service(body.size(before), rates, fee)
         current = cost_of_service(before, rates, fee) if before else None
     prices = access.plane.prices.clouds[provider]
-    result = {
-        "currency": "USD",
-        "perHour": cost_range(wanted),
-        "currentPerHour": cost_range(current) if current else None,
-        "addedPerHour": cost_range(wanted.minus(current) if current else wanted),
-        "perMonth": [round_cost(each * HOURS_PER_MONTH) for each in wanted.total],
-        "prices": {"asOf": prices.as_of, "region": prices.region},
-    }
+    result = answers.PriceEstimate(
+        currency="USD",
+        per_hour=cost_range(wanted),
+        current_per_hour=cost_range(current) if current else None,
+        added_per_hour=cost_range(wanted.minus(current) if current else wanted),
+        per_month=[round_cost(each * HOURS_PER_MONTH) for each in wanted.total],
+        prices=answers.PriceSource(as_of=prices.as_of.isoformat(), region=prices.region),
+    )
     return success(access.request, result)
 
 
@@ -226,12 +226,12 @@ def known_rates(access: OrganizationAccess, provider: str, region: str) -> Cloud
     return rates
 
 
-def cost_range(cost: HourlyCost) -> dict[str, dict[str, float]]:
-    parts = {"total": cost.total, "cloud": cost.cloud, "fee": cost.fee}
-    return {
-        name: {"min": round_cost(least), "max": round_cost(most)}
-        for name, (least, most) in parts.items()
-    }
+def cost_range(cost: HourlyCost) -> answers.HourlyPrice:
+    total, cloud, fee = (
+        answers.PriceRange(min=round_cost(least), max=round_cost(most))
+        for least, most in (cost.total, cost.cloud, cost.fee)
+    )
+    return answers.HourlyPrice(total=total, cloud=cloud, fee=fee)
 
 
 def round_cost(value: float) -> float:

@@ -20,7 +20,7 @@ router = APIRouter()
 @router.get(PATH)
 @describe("Check that the server responds", Raw(JSON, answers.ServerHealth), added=True)
 async def health() -> Response:
-    return json_response({"status": "ok"})
+    return json_response(vars(answers.ServerHealth(status="ok")))
 
 
 @router.get(f"{PATH}/ready")
@@ -32,5 +32,7 @@ def ready(request: Request) -> Response:
         with plane_of(request).database.read() as session:
             session.execute(text("SELECT 1"))
     except SQLAlchemyError:
-        return json_response({"status": "the database does not respond"}, 503)
-    return json_response({"status": "ok"})
+        return json_response(
+            vars(answers.ServerHealth(status="the database does not respond")), 503
+        )
+    return json_response(vars(answers.ServerHealth(status="ok")))

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from typing import Any
 from uuid import UUID
 
 from fastapi import APIRouter, Response
 
 from clickhouse_byoc.server.api.access import OrganizationAccess
 from clickhouse_byoc.server.api.answers import infrastructures as answers
+from clickhouse_byoc.server.api.answers.base import as_stored
 from clickhouse_byoc.server.api.describing import describe
 from clickhouse_byoc.server.api.infrastructures import Manager, recorder
 from clickhouse_byoc.server.api.organizations import summary
@@ -89,14 +89,16 @@ def draft_recorder(access: OrganizationAccess, type_: str) -> RecordedDraft:
     return record
 
 
-def document(access: OrganizationAccess, found: InfrastructureDraft) -> dict[str, Any]:
+def document(access: OrganizationAccess, found: InfrastructureDraft) -> answers.Draft:
     problems = drafts_of(access).problems(found)
-    return {
-        "id": found.id,
-        "choices": found.choices,
-        "problems": [{"field": name, "message": text} for name, text in problems.items()],
-        "lastCheck": found.last_check or None,
-        "createdBy": found.created_by,
-        "createdAt": found.created_at,
-        "updatedAt": found.updated_at,
-    }
+    return answers.Draft(
+        id=found.id,
+        choices=as_stored(found.choices),
+        problems=[
+            answers.DraftProblem(field=name, message=text) for name, text in problems.items()
+        ],
+        last_check=as_stored(found.last_check or None),
+        created_by=found.created_by,
+        created_at=found.created_at,
+        updated_at=found.updated_at,
+    )

@@ -17,6 +17,7 @@ from clickhouse_byoc.operations.cluster import SERVICE
 from clickhouse_byoc.operations.deployments.preflight import Check, Preflight
 from clickhouse_byoc.server.api.access import OrganizationAccess, on_organization
 from clickhouse_byoc.server.api.answers import infrastructures as answers
+from clickhouse_byoc.server.api.answers.base import as_stored
 from clickhouse_byoc.server.api.bodies import Body
 from clickhouse_byoc.server.api.describing import describe
 from clickhouse_byoc.server.api.organizations import summary
@@ -132,7 +133,9 @@ def template_availability(access: Viewer, provider: Cloud) -> Response:
     """Whether the server's settings suffice for a template."""
     problem = onboarding_problem(provider, access.plane.settings.provisioning)
     is_required = access.plane.infrastructures.is_shared()
-    result = {"available": problem is None, "reason": problem, "required": is_required}
+    result = answers.TemplateAvailability(
+        available=problem is None, reason=problem, required=is_required
+    )
     return success(access.request, result)
 
 
@@ -151,7 +154,7 @@ def template(access: Manager, body: Onboarding) -> Response:
         tags=body.tags or {},
     )
     document = access.plane.infrastructures.template(access.organization_id, request, body.tool)
-    return success(access.request, document)
+    return success(access.request, as_stored(document))
 
 
 @router.get("/regions")
@@ -160,7 +163,7 @@ def regions(access: Viewer, provider: Cloud) -> Response:
     """Those in which an infrastructure can be created."""
     found = support_of(provider).stack_form().regions
     result = [
-        {"regionId": region, "availabilityZoneSuffixes": list(letters)}
+        answers.Region(region_id=region, availability_zone_suffixes=list(letters))
         for region, letters in found.items()
     ]
     return success(access.request, result)
@@ -195,21 +198,21 @@ def details(access: Viewer, infrastructure_id: UUID) -> Response:
     found = infrastructures.find(access.organization_id, infrastructure_id)
     facts = infrastructures.facts(found)
     own = facts.own_vpc is not None
-    document = {
-        **summary(found),
-        "enablePrivateLink": facts.private_link_domain is not None,
-        "enablePrivateLoadBalancer": facts.has_private_load_balancer,
-        "enablePublicLoadBalancer": facts.has_public_load_balancer,
-        "vpcCidrRange": None if own else facts.vpc_cidr,
-        "vpcAvailabilityZoneList": facts.zones,
-        "isByoVpc": own,
-        "byoVpcId": facts.own_vpc,
-        "byoVpcPrivateSubnetIds": facts.private_subnets if own else None,
-        "byoVpcPodCidrRangeNames": facts.pod_ranges or None,
-        "byoVpcSharedVpcHostProjectId": facts.host_project,
-        "keepsData": facts.keeps_data,
-        "maintainedStack": None if found.project is None else found.stack,
-    }
+    document = answers.Infrastructure(
+        **vars(summary(found)),
+        enable_private_link=facts.private_link_domain is not None,
+        enable_private_load_balancer=facts.has_private_load_balancer,
+        enable_public_load_balancer=facts.has_public_load_balancer,
+        vpc_cidr_range=None if own else facts.vpc_cidr,
+        vpc_availability_zone_list=facts.zones,
+        is_byo_vpc=own,
+        byo_vpc_id=facts.own_vpc,
+        byo_vpc_private_subnet_ids=facts.private_subnets if own else None,
+        byo_vpc_pod_cidr_range_names=facts.pod_ranges or None,
+        byo_vpc_shared_vpc_host_project_id=facts.host_project,
+        keeps_data=facts.keeps_data,
+        maintained_stack=None if found.project is None else found.stack,
+    )
     return success(access.request, document)
 
 
@@ -274,7 +277,9 @@ def progress(access: Viewer, infrastructure_id: UUID) -> Response:
 def tags(access: Viewer, infrastructure_id: UUID) -> Response:
     infrastructures = access.plane.infrastructures
     found = infrastructures.find(access.organization_id, infrastructure_id)
-    return success(access.request, {"tags": infrastructures.facts(found).tags})
+    return success(
+        access.request, answers.InfrastructureTags(tags=infrastructures.facts(found).tags)
+    )
 
 
 @router.get("/{infrastructure_id}/privateEndpointConfig")
@@ -283,7 +288,9 @@ def private_endpoint(access: Viewer, infrastructure_id: UUID) -> Response:
     infrastructures = access.plane.infrastructures
     found = infrastructures.find(access.organization_id, infrastructure_id)
     endpoint = infrastructures.private_endpoint(found)
-    result = {"endpointName": endpoint.service, "privateDnsHostname": endpoint.hostname}
+    result = answers.InfrastructureEndpointConfig(
+        endpoint_name=endpoint.service, private_dns_hostname=endpoint.hostname
+    )
     return success(access.request, result)
 
 
@@ -312,26 +319,26 @@ def recorder(access: OrganizationAccess, type_: str) -> Recorded:
     return record
 
 
-def validation(cloud: str, found: Preflight) -> dict[str, Any]:
+def validation(cloud: str, found: Preflight) -> answers.Validation:
     allowed = [passes(each, found) for each in found.checks]
-    return {
-        "cloudProvider": cloud,
-        "supported": True,
-        "allPassed": all(allowed),
-        "anyPassed": any(allowed),
-        "checks": [
+    return answers.Validation(
+        cloud_provider=cloud,
+        supported=True,
+        all_passed=all(allowed),
+        any_passed=any(allowed),
+        checks=[
             check_document(each, is_allowed=is_allowed)
             for each, is_allowed in zip(found.checks, allowed, strict=True)
         ],
-    }
+    )
 
 
-def check_document(check: Check, *, is_allowed: bool) -> dict[str, Any]:
+def check_document(check: Check, *, is_allowed: bool) -> answers.Check:
     reason = None if check.allowed else check.reason
-    return {
-        "name": check.name,
-        "action": check.action,
-        "allowed": is_allowed,
-        "group": check.group.value,
-        "reason": f"Not checked. {reason}" if check.allowed is None else reason,
-    }
+    return answers.Check(
+        name=check.name,
+        action=check.action,
+        allowed=is_allowed,
+        group=check.group.value,
+        reason=f"Not checked. {reason}" if check.allowed is None else reason,
+    )

@@ -15,6 +15,7 @@ from sqlalchemy import select
 
 from clickhouse_byoc.server.api.access import OrganizationAccess, on_organization
 from clickhouse_byoc.server.api.answers import identity as answers
+from clickhouse_byoc.server.api.answers.base import as_stored
 from clickhouse_byoc.server.api.assigned_roles import legacy_names, role_documents, wanted_roles
 from clickhouse_byoc.server.api.bodies import Body
 from clickhouse_byoc.server.api.describing import PAGE, describe
@@ -134,7 +135,7 @@ def create_key(
     created = keys.create_key(access, wanted)
     return success(
         access.request,
-        {"key": document(created), "keyId": created.key_id, "keySecret": created.secret},
+        answers.CreatedKey(key=document(created), key_id=created.key_id, key_secret=created.secret),
     )
 
 
@@ -181,17 +182,17 @@ def hashes(data: HashData | None) -> KeyHashes | None:
     )
 
 
-def document(found: KeyWithRoles) -> dict[str, Any]:
+def document(found: KeyWithRoles) -> answers.Key:
     key = found.key
-    return {
-        "id": key.id,
-        "name": key.name,
-        "state": ENABLED if key.enabled else "disabled",
-        "roles": legacy_names(found.roles),
-        "assignedRoles": role_documents(found.roles),
-        "keySuffix": key.key_id_suffix,
-        "createdAt": key.created_at,
-        "expireAt": key.expire_at,
-        "usedAt": key.used_at,
-        "ipAccessList": key.addresses,
-    }
+    return answers.Key(
+        id=key.id,
+        name=key.name,
+        state=ENABLED if key.enabled else "disabled",
+        roles=legacy_names(found.roles),
+        assigned_roles=role_documents(found.roles),
+        key_suffix=key.key_id_suffix,
+        created_at=key.created_at,
+        expire_at=key.expire_at,
+        used_at=key.used_at,
+        ip_access_list=as_stored(key.addresses),
+    )

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from dataclasses import asdict
 from datetime import timedelta
 from typing import Annotated
 
@@ -47,5 +46,5 @@ def logs(
     )
     view, notices = service_view(access.service.document), list[str]()
     found = ServiceLogs(cluster=cluster, view=view).search(query, notices.append)
-    lines = [asdict(line) | {"level": line.level} for line in found]
+    lines = [answers.LogLine.from_record(line) for line in found]
     return success(access.request, lines, **({"notice": notices[0]} if notices else {}))

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from typing import Annotated, Any, Literal
+from typing import Annotated, Literal
 from uuid import UUID
 
 from fastapi import APIRouter, Response
@@ -113,24 +113,24 @@ def delete_invitation(access: Managing, invitation_id: UUID) -> Response:
     return success(access.request)
 
 
-def member_document(found: MemberWithRoles) -> dict[str, Any]:
-    return {
-        "userId": found.person.id,
-        "name": found.person.name,
-        "email": found.person.email,
-        "role": person_role(found.roles),
-        "joinedAt": found.member.joined_at,
-        "assignedRoles": role_documents(found.roles),
-    }
+def member_document(found: MemberWithRoles) -> answers.Member:
+    return answers.Member(
+        user_id=found.person.id,
+        name=found.person.name,
+        email=found.person.email,
+        role=person_role(found.roles),
+        joined_at=found.member.joined_at,
+        assigned_roles=role_documents(found.roles),
+    )
 
 
-def invitation_document(found: InvitationWithRoles) -> dict[str, Any]:
-    return {
-        "id": found.invitation.id,
-        "email": found.invitation.email,
-        "role": person_role(found.roles),
-        "createdAt": found.invitation.created_at,
-        "expireAt": found.invitation.expire_at,
-        "assignedRoles": role_documents(found.roles),
-        "link": found.link,
-    }
+def invitation_document(found: InvitationWithRoles) -> answers.Invitation:
+    return answers.Invitation(
+        id=found.invitation.id,
+        email=found.invitation.email,
+        role=person_role(found.roles),
+        created_at=found.invitation.created_at,
+        expire_at=found.invitation.expire_at,
+        assigned_roles=role_documents(found.roles),
+        link=found.link,
+    )

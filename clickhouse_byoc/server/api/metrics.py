@@ -9,7 +9,7 @@ from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime, timedelta
 from operator import methodcaller
-from typing import Annotated, Any
+from typing import Annotated
 from urllib.parse import urlsplit
 from uuid import UUID
 
@@ -35,7 +35,7 @@ from clickhouse_byoc.server.api.answers import monitoring as answers
 from clickhouse_byoc.server.api.answers.base import Raw
 from clickhouse_byoc.server.api.describing import JSON, describe
 from clickhouse_byoc.server.api.problems import ApiError, Problem
-from clickhouse_byoc.server.api.responses import json_response, success
+from clickhouse_byoc.server.api.responses import json_response, json_value, success
 from clickhouse_byoc.server.clusters.cluster_state import uid_of
 from clickhouse_byoc.server.clusters.clusters import KnownService
 from clickhouse_byoc.server.database.tables.base import now
@@ -73,14 +73,14 @@ def discovery(
     port = address.port or (443 if address.scheme == "https" else 80)
     target = f"{address.hostname}:{port}"
     found = [
-        {
-            "targets": [target],
-            "labels": discovery_labels(access, each, address.scheme, filtered_metrics),
-        }
+        answers.ScrapeTarget(
+            targets=[target],
+            labels=discovery_labels(access, each, address.scheme, filtered_metrics),
+        )
         for each in visible_services(access)
         if "deletionTimestamp" not in each.document["metadata"]
     ]
-    return json_response(found)
+    return json_response(json_value(found))
 
 
 @router.get(ORGANIZATION_PATH + "/prometheus")
@@ -149,7 +149,7 @@ def chart_response(
     storage = find_cloud(infrastructure.cloud_provider).storage_type
     open_labels = [name for name in board.scope if name not in scope]
 
-    def read(prometheus: Prometheus) -> list[dict[str, Any]]:
+    def read(prometheus: Prometheus) -> list[answers.Panel]:
         def series(panel: Panel, line: Line) -> Iterable[Series]:
             text = query(panel, line, scope, timedelta(seconds=seconds), storage)
             return prometheus.range(text, start_s=start, end_s=end, step_s=seconds)
@@ -160,7 +160,7 @@ def chart_response(
         ]
 
     panels = ask_shared(access, infrastructure, ("charts", board, *scope.values(), period), read)
-    return success(access.request, {"from": start, "to": end, "step": seconds, "panels": panels})
+    return success(access.request, answers.Charts(from_=start, to=end, step=seconds, panels=panels))
 
 
 def ask_shared(
@@ -213,35 +213,35 @@ def chart_range(
 
 def panel_document(
     panel: Panel, lines: Iterable[tuple[Line, Iterable[Series]]], open_labels: Sequence[str]
-) -> dict[str, Any]:
+) -> answers.Panel:
     """A point is a pair of seconds since 1970 and value. Times without a value are missing.
 
     `of` names what the series is about, if there are several with the same name."""
-    return {
-        "name": panel.name,
-        "title": panel.title,
-        "question": panel.question,
-        "topic": panel.topic,
-        "unit": panel.unit,
-        "limit": panel.limit.value if panel.limit else None,
-        "limitIsMinimum": panel.limit.below if panel.limit else None,
-        "series": [
-            {
-                "name": line.name,
-                "replica": each.labels.get("pod") if line.by == "pod" else None,
-                "of": ", ".join(
+    return answers.Panel(
+        name=panel.name,
+        title=panel.title,
+        question=panel.question,
+        topic=panel.topic,
+        unit=panel.unit,
+        limit=panel.limit.value if panel.limit else None,
+        limit_is_minimum=panel.limit.below if panel.limit else None,
+        series=[
+            answers.Series(
+                name=line.name,
+                replica=each.labels.get("pod") if line.by == "pod" else None,
+                of=", ".join(
                     each.labels[label] for label in (*open_labels, line.by) if label in each.labels
                 ),
-                "points": [
+                points=[
                     [int(at), float(value)]
                     for at, value in each.points
                     if math.isfinite(float(value))
                 ],
-            }
+            )
             for line, found in lines
             for each in found
         ],
-    }
+    )
 
 
 def may_view_all(access: OrganizationAccess) -> bool:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import Annotated, Any, Literal
+from typing import Annotated, Literal
 from uuid import UUID
 
 from fastapi import APIRouter, Depends, Response
@@ -17,6 +17,7 @@ from clickhouse_byoc.server.api.access import (
     update_fields,
 )
 from clickhouse_byoc.server.api.answers import identity as answers
+from clickhouse_byoc.server.api.answers import infrastructures as infrastructures_answers
 from clickhouse_byoc.server.api.bodies import Body
 from clickhouse_byoc.server.api.describing import PAGE, describe
 from clickhouse_byoc.server.api.paging import OnePage
@@ -64,23 +65,24 @@ def whoami(access: Annotated[Access, Depends(limited_access)]) -> Response:
     caller = access.caller
     if caller.kind is ActorKind.KEY:
         [organization_id] = caller.policies
-        result = {
-            "actorType": "apiKey",
-            "keyId": caller.id,
-            "name": caller.name,
-            "organizationId": organization_id,
-        }
+        result = answers.Caller(
+            actor_type="apiKey",
+            key_id=caller.id,
+            name=caller.name,
+            organization_id=organization_id,
+        )
     else:
         found = organizations_of(access)
-        result = {
-            "actorType": "user",
-            "userId": caller.id,
-            "email": caller.email,
-            "name": caller.name,
-            "organizations": [
-                {"organizationId": each.id, "organizationName": each.name} for each in found
+        result = answers.Caller(
+            actor_type="user",
+            user_id=caller.id,
+            email=caller.email,
+            name=caller.name,
+            organizations=[
+                answers.Membership(organization_id=each.id, organization_name=each.name)
+                for each in found
             ],
-        }
+        )
     return success(access.request, result)
 
 
@@ -114,13 +116,11 @@ def own_permissions(access: Annotated[OrganizationAccess, on_organization()]) ->
         return [each for each in Permission if each.is_of_services and access.may(each, service_id)]
 
     named = named_services(access.caller.policies[access.organization_id])
-    result = {
-        "organization": [
-            each for each in Permission if not each.is_of_services and access.may(each)
-        ],
-        "services": {"*": on_service(UNNAMED_SERVICE)}
+    result = answers.Permissions(
+        organization=[each for each in Permission if not each.is_of_services and access.may(each)],
+        services={"*": on_service(UNNAMED_SERVICE)}
         | {str(each): on_service(each) for each in named},
-    }
+    )
     return success(access.request, result)
 
 
@@ -159,29 +159,29 @@ def organizations_of(access: Access) -> list[Organization]:
         return list(session.scalars(asked))
 
 
-def document(found: Organization, infrastructures: list[Infrastructure]) -> dict[str, Any]:
-    return {
-        "id": found.id,
-        "createdAt": found.created_at,
-        "name": found.name,
-        "privateEndpoints": [],
-        "byocConfig": [
+def document(found: Organization, infrastructures: list[Infrastructure]) -> answers.Organization:
+    return answers.Organization(
+        id=found.id,
+        created_at=found.created_at,
+        name=found.name,
+        private_endpoints=[],
+        byoc_config=[
             summary(each)
             for each in infrastructures
             if each.state != InfrastructureState.TERMINATED
         ],
-        "enableCoreDumps": found.enable_core_dumps,
-        "capabilities": {"snapshots": False},
-    }
+        enable_core_dumps=found.enable_core_dumps,
+        capabilities=answers.Capabilities(snapshots=False),
+    )
 
 
-def summary(found: Infrastructure) -> dict[str, Any]:
+def summary(found: Infrastructure) -> infrastructures_answers.InfrastructureSummary:
     """An infrastructure in lists."""
-    return {
-        "id": found.id,
-        "state": found.state,
-        "accountId": found.account_id,
-        "regionId": found.region_id,
-        "cloudProvider": found.cloud_provider,
-        "displayName": found.display_name,
-    }
+    return infrastructures_answers.InfrastructureSummary(
+        id=found.id,
+        state=InfrastructureState(found.state),
+        account_id=found.account_id,
+        region_id=found.region_id,
+        cloud_provider=found.cloud_provider,
+        display_name=found.display_name,
+    )

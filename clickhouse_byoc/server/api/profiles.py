@@ -43,7 +43,7 @@ def service_profiles(
     return success(
         access.request,
         [
-            {"profile": each.name, "cpuCores": each.cpus, "memoryGi": each.memory_gib}
+            answers.Profile(profile=each.name, cpu_cores=each.cpus, memory_gi=each.memory_gib)
             for each in found
         ],
     )

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import Annotated, Any
+from typing import Annotated
 
 from fastapi import APIRouter, Response
 
@@ -34,13 +34,13 @@ def get_quota(access: Viewing, quota_code: str) -> Response:
     raise ApiError(Problem.NOT_FOUND, f"There is no quota {quota_code}.")
 
 
-def document(quota: Quota) -> dict[str, Any]:
-    return {
-        "quotaCode": quota.code,
-        "name": quota.name,
-        "description": quota.description,
-        "scope": quota.scope,
-        "value": quota.value,
-        "usage": quota.usage,
-        "adjustable": True,
-    }
+def document(quota: Quota) -> answers.Quota:
+    return answers.Quota(
+        quota_code=quota.code,
+        name=quota.name,
+        description=quota.description,
+        scope=quota.scope,
+        value=quota.value,
+        usage=quota.usage,
+        adjustable=True,
+    )

@@ -3,31 +3,27 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Mapping
-from dataclasses import asdict
+from collections.abc import Mapping, Sequence
 from datetime import UTC, date, datetime
 from typing import Any
 from uuid import UUID
 
 from pydantic import BaseModel
-from pydantic.alias_generators import to_camel
 from starlette.requests import Request
 from starlette.responses import Response
 
+from clickhouse_byoc.server.api.answers.base import Answer
 from clickhouse_byoc.server.api.problems import ApiError
 
 
-def success(request: Request, result: Any = None, **page: Any) -> Response:
+def success(
+    request: Request, result: Answer | Sequence[Answer] | None = None, **page: Any
+) -> Response:
     """`page` holds fields beside the result, such as nextCursor. They may be null."""
     body = {"status": 200, "requestId": request.state.request_id}
     if result is not None:
         body["result"] = json_value(result)
     return json_response(body | {name: json_value(value) for name, value in page.items()})
-
-
-def camel_fields(record: Any) -> dict[str, Any]:
-    """The fields of a dataclass, with the names that they have in answers."""
-    return {to_camel(name): value for name, value in asdict(record).items()}
 
 
 def failure(request: Request, error: ApiError) -> Response:
@@ -48,6 +44,10 @@ def json_response(
 
 def json_value(value: Any) -> Any:
     """Values for JSON. Fields that are None are left out."""
+    if value is None or isinstance(value, str | int):
+        return value
+    if isinstance(value, Answer):
+        return json_value({key: getattr(value, name) for name, key in value.json_names.items()})
     if isinstance(value, BaseModel):
         return json_value(value.model_dump(by_alias=True))
     if isinstance(value, Mapping):
@@ -67,3 +67,7 @@ def json_value(value: Any) -> Any:
 
 def instant(moment: datetime) -> str:
     return moment.astimezone(UTC).isoformat(timespec="milliseconds").replace("+00:00", "Z")
+
+
+def json_text(answer: Answer) -> bytes:
+    return json.dumps(json_value(answer), ensure_ascii=False, separators=(",", ":")).encode()

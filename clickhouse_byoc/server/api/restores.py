@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import Annotated, Any
+from typing import Annotated
 from uuid import UUID
 
 from fastapi import APIRouter, Response
@@ -87,18 +87,18 @@ def cancel_drill(
     return success(access.request)
 
 
-def drill_document(found: Drill) -> dict[str, Any]:
-    return {
-        "state": found.state.value,
-        "backupName": found.backup or None,
-        "step": found.step or None,
-        "message": found.message,
-        "startedAt": found.started_at,
-        "finishedAt": found.finished_at,
-        "comparedTables": found.tables,
-        "differingTables": found.differing,
-        "notRestored": found.not_restored,
-    }
+def drill_document(found: Drill) -> answers.Drill:
+    return answers.Drill(
+        state=found.state.value,
+        backup_name=found.backup or None,
+        step=found.step or None,
+        message=found.message,
+        started_at=found.started_at,
+        finished_at=found.finished_at,
+        compared_tables=found.tables,
+        differing_tables=found.differing,
+        not_restored=found.not_restored,
+    )
 
 
 @router.get(ACTIVATION)
@@ -122,13 +122,13 @@ def activate(access: Annotated[ServiceAccess, on_service(Permission.MANAGE_SERVI
     return success(access.request, activation_document(warehouses_of(access).document(name)))
 
 
-def activation_document(warehouse: Document) -> dict[str, Any]:
+def activation_document(warehouse: Document) -> answers.Activation:
     view, request = restore_view(warehouse), requested_warehouse(warehouse).activation_request
     is_pending = request not in ("", view.activation_seen)
-    return {
-        "inactiveCount": view.inactive_count,
-        "inactive": view.inactive,
-        "isDrill": view.drill,
-        "isPending": is_pending,
-        "error": None if is_pending else view.activation_error or None,
-    }
+    return answers.Activation(
+        inactive_count=view.inactive_count,
+        inactive=view.inactive,
+        is_drill=view.drill,
+        is_pending=is_pending,
+        error=None if is_pending else view.activation_error or None,
+    )

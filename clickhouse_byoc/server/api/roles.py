@@ -10,6 +10,7 @@ from pydantic import AfterValidator, BeforeValidator, Field, PlainSerializer
 
 from clickhouse_byoc.server.api.access import OrganizationAccess, on_organization
 from clickhouse_byoc.server.api.answers import identity as answers
+from clickhouse_byoc.server.api.answers.base import as_stored
 from clickhouse_byoc.server.api.bodies import Body
 from clickhouse_byoc.server.api.describing import describe
 from clickhouse_byoc.server.api.problems import ApiError, Problem
@@ -135,16 +136,18 @@ def check_policies(organization_id: UUID, policies: list[Policy]) -> list[dict[s
     return [each.model_dump(by_alias=True, exclude_none=True) for each in policies]
 
 
-def document(found: RoleDescription) -> dict[str, Any]:
+def document(found: RoleDescription) -> answers.Role:
     tenant = organization_resource(found.organization_id)
-    return {
-        "id": found.id,
-        "tenantId": tenant,
-        "ownerId": tenant,
-        "name": found.name,
-        "type": "system" if found.is_system else "custom",
-        "actors": [str(each) for each in found.actors],
-        "policies": [{**each, "roleId": found.id, "tenantId": tenant} for each in found.policies],
-        "createdAt": found.created_at,
-        "updatedAt": found.updated_at,
-    }
+    return answers.Role(
+        id=found.id,
+        tenant_id=tenant,
+        owner_id=tenant,
+        name=found.name,
+        type="system" if found.is_system else "custom",
+        actors=[str(each) for each in found.actors],
+        policies=[
+            as_stored({**each, "roleId": found.id, "tenantId": tenant}) for each in found.policies
+        ],
+        created_at=found.created_at,
+        updated_at=found.updated_at,
+    )

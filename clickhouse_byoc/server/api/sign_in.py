@@ -66,7 +66,7 @@ FromVisitor = Annotated[Visitor, Depends(visitor)]
 def options(request: Request) -> Response:
     """What the sign-in page offers."""
     provider = plane_of(request).settings.open_id
-    return success(request, {"openId": provider.name if provider else None})
+    return success(request, answers.SignInOptions(open_id=provider.name if provider else None))
 
 
 @router.get("/session")
@@ -74,7 +74,7 @@ def options(request: Request) -> Response:
 def session(access: Annotated[Access, Depends(limited_access)]) -> Response:
     """The form token goes into the header X-Form-Token of each request that changes something."""
     caller, token = access.caller, form_token(token_of(access.request))
-    result = {"userId": caller.id, "address": caller.address, "formToken": token}
+    result = answers.Session(user_id=caller.id, address=caller.address, form_token=token)
     return success(access.request, result)
 
 
@@ -114,11 +114,11 @@ def invitation(request: Request, token: str) -> Response:
     found = sign_in.invitation_for(plane_of(request), token)
     return success(
         request,
-        {
-            "email": found.email,
-            "organization": found.organization,
-            "hasAccount": found.has_account,
-        },
+        answers.OpenInvitation(
+            email=found.email,
+            organization=found.organization,
+            has_account=found.has_account,
+        ),
     )
 
 
@@ -159,12 +159,12 @@ def sign_in_response(request: Request, found: SignInResult) -> Response:
     person = found.person
     answer = success(
         request,
-        {
-            "userId": person.id,
-            "email": person.email,
-            "name": person.name,
-            "formToken": form_token(found.token),
-        },
+        answers.NewSession(
+            user_id=person.id,
+            email=person.email,
+            name=person.name,
+            form_token=form_token(found.token),
+        ),
     )
     keep_session(answer, plane_of(request), found)
     return answer

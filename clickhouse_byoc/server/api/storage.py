@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import Annotated, Any
+from typing import Annotated
 
 from fastapi import APIRouter, Response
 
@@ -14,7 +14,6 @@ from clickhouse_byoc.contract.schemas.records import write
 from clickhouse_byoc.contract.storage import (
     Garbage,
     recorded_storage,
-    report_document,
 )
 from clickhouse_byoc.operations.cluster import WAREHOUSE
 from clickhouse_byoc.operations.warehouses.storage import (
@@ -24,6 +23,7 @@ from clickhouse_byoc.operations.warehouses.storage import (
 )
 from clickhouse_byoc.server.api.access import ServiceAccess, on_service
 from clickhouse_byoc.server.api.answers import data as answers
+from clickhouse_byoc.server.api.answers.base import as_stored
 from clickhouse_byoc.server.api.bodies import Body
 from clickhouse_byoc.server.api.describing import describe
 from clickhouse_byoc.server.api.responses import success
@@ -60,7 +60,7 @@ def change(
     if body.garbage:
         require_examined(service.warehouse_spec)
     warehouses = warehouses_of(access)
-    before = storage_document(warehouses.document(service.warehouse_name))
+    before = vars(storage_document(warehouses.document(service.warehouse_name)))
     patched = warehouses.cluster.patch(
         WAREHOUSE, service.warehouse_name, warehouses.namespace, {"spec": wanted}
     )
@@ -85,16 +85,16 @@ def refresh(access: Annotated[ServiceAccess, on_service(Permission.MANAGE_SERVIC
     return success(access.request, storage_document(warehouses.document(name)))
 
 
-def storage_document(document: Document) -> dict[str, Any]:
+def storage_document(document: Document) -> answers.Storage:
     """`garbage` is absent if the collector does not examine the warehouse."""
     warehouse, status = requested_warehouse(document), recorded_storage(document)
     request = (document.get("metadata", {}).get("annotations") or {}).get(COLLECT, "")
-    return {
-        "isRefreshing": True if request not in ("", status.request) else None,
-        "seeding": warehouse.seeding,
-        "garbage": warehouse.garbage.value if has_pointers(warehouse) else None,
-        "report": report_document(status.report) if status.report else None,
-        "lastSweep": write(status.last_sweep) if status.last_sweep else None,
-        "pass": describe_pass(status) or None,
-        "nextPassAt": status.next_at,
-    }
+    return answers.Storage(
+        is_refreshing=True if request not in ("", status.request) else None,
+        seeding=warehouse.seeding,
+        garbage=warehouse.garbage.value if has_pointers(warehouse) else None,
+        report=as_stored(write(status.report)) if status.report else None,
+        last_sweep=as_stored(write(status.last_sweep)) if status.last_sweep else None,
+        pass_=describe_pass(status) or None,
+        next_pass_at=status.next_at,
+    )

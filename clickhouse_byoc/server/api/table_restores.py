@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import Annotated, Any
+from typing import Annotated, Literal
 from uuid import UUID
 
 from fastapi import APIRouter, Response
@@ -25,7 +25,10 @@ from clickhouse_byoc.server.api.services.lifecycle import SERVICE, require_prima
 from clickhouse_byoc.server.identity.permissions import Permission
 
 RESTORE = SERVICE + "/tableRestore"
-STATES = {Step.DONE: "done", Step.FAILED: "failed"}
+STATES: dict[Step, Literal["in_progress", "done", "failed"]] = {
+    Step.DONE: "done",
+    Step.FAILED: "failed",
+}
 Restorer = Annotated[ServiceAccess, on_service(Permission.MANAGE_BACKUPS, Permission.SQL_ADMIN)]
 """A restore needs SQL_ADMIN because it creates tables, and no row policy covers a new name."""
 
@@ -83,20 +86,20 @@ def cancel(access: Restorer) -> Response:
     return success(access.request)
 
 
-def document(found: TableRestore) -> dict[str, Any]:
-    return {
-        "state": STATES.get(found.step, "in_progress"),
-        "backupName": found.request.backup,
-        "source": found.request.source,
-        "target": found.request.target,
-        "progress": describe_progress(found),
-        "error": found.message if found.step is Step.FAILED else None,
-        "readBytes": min(found.read_bytes, found.total_bytes or found.read_bytes),
-        "totalBytes": found.total_bytes,
-        "rows": found.rows,
-        "tables": found.tables,
-        "views": found.views,
-        "skipped": found.skipped,
-        "startedAt": found.started_at,
-        "finishedAt": found.finished_at,
-    }
+def document(found: TableRestore) -> answers.TableRestore:
+    return answers.TableRestore(
+        state=STATES.get(found.step, "in_progress"),
+        backup_name=found.request.backup,
+        source=found.request.source,
+        target=found.request.target,
+        progress=describe_progress(found),
+        error=found.message if found.step is Step.FAILED else None,
+        read_bytes=min(found.read_bytes, found.total_bytes or found.read_bytes),
+        total_bytes=found.total_bytes,
+        rows=found.rows,
+        tables=found.tables,
+        views=found.views,
+        skipped=found.skipped,
+        started_at=found.started_at,
+        finished_at=found.finished_at,
+    )

@@ -13,7 +13,6 @@ from uuid import UUID
 from fastapi import APIRouter, Response
 
 from clickhouse_byoc.common.prometheus import Prometheus
-from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.errors import OperationError
 from clickhouse_byoc.operations.alerts import (
     ActiveAlert,
@@ -94,15 +93,15 @@ def service_health(
     verdict = service_verdict(
         state,
         Verdict.UNKNOWN if problem else verdict_of([each for each, _ in own]),
-        change_failed="failed" in progress,
+        change_failed=bool(progress.failed),
         is_measured=is_measured,
     )
-    result = {
-        "verdict": verdict,
-        "problem": problem or (NOT_MEASURED if verdict is Verdict.UNKNOWN else None),
-        "alerts": [alert_document(*each) for each in own],
-        "figures": figures,
-    }
+    result = answers.HealthVerdict(
+        verdict=verdict,
+        problem=problem or (NOT_MEASURED if verdict is Verdict.UNKNOWN else None),
+        alerts=[alert_document(*each) for each in own],
+        figures=figures,
+    )
     return success(access.request, result)
 
 
@@ -118,12 +117,12 @@ def infrastructure_health(
     alerts, figures, problem = observe(
         access, found, [*BOARDS.values()], INFRASTRUCTURE_FIGURES, {}
     )
-    result = {
-        "verdict": Verdict.UNKNOWN if problem else verdict_of(alerts),
-        "problem": problem or None,
-        "alerts": [alert_document(each, Scope.INFRASTRUCTURE) for each in alerts],
-        "figures": figures,
-    }
+    result = answers.HealthVerdict(
+        verdict=Verdict.UNKNOWN if problem else verdict_of(alerts),
+        problem=problem or None,
+        alerts=[alert_document(each, Scope.INFRASTRUCTURE) for each in alerts],
+        figures=figures,
+    )
     return success(access.request, result)
 
 
@@ -162,12 +161,12 @@ def read_figures(
     return {name: sum(each) for name, each in values.items() if each}
 
 
-def alert_document(alert: ActiveAlert, scope: Scope) -> Document:
-    return {
-        "name": alert.name,
-        "severity": "critical" if alert.critical else "warning",
-        "scope": scope,
-        "summary": alert.summary,
-        "remedy": alert.remedy,
-        "since": alert.since,
-    }
+def alert_document(alert: ActiveAlert, scope: Scope) -> answers.Alert:
+    return answers.Alert(
+        name=alert.name,
+        severity="critical" if alert.critical else "warning",
+        scope=scope,
+        summary=alert.summary,
+        remedy=alert.remedy,
+        since=alert.since,
+    )

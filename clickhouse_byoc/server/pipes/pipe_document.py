@@ -2,13 +2,16 @@
 
 from __future__ import annotations
 
+from uuid import UUID
+
 from clickhouse_byoc.contract.documents import Document, ReadOnlyDocument
 from clickhouse_byoc.contract.pipes.model import Pipe
 from clickhouse_byoc.contract.pipes.objects import pipe_from
 from clickhouse_byoc.contract.pipes.sections import sections_of
 from clickhouse_byoc.contract.pipes.sources import KafkaSource, SourceKind
 from clickhouse_byoc.contract.pipes.status import PipePhase
-from clickhouse_byoc.contract.schemas.records import write
+from clickhouse_byoc.server.api.answers import pipes as answers
+from clickhouse_byoc.server.api.answers.base import as_stored
 from clickhouse_byoc.server.pipes.sources import api_source
 
 DEFAULT_SCALING = {"replicas": 1, "replicaCpuMillicores": 125, "replicaMemoryGb": 0.5}
@@ -21,26 +24,26 @@ DATABASE_STATES = {
 AT_REST = (PipePhase.STOPPING, PipePhase.STOPPED, PipePhase.FAILED)
 
 
-def pipe_document(document: ReadOnlyDocument, service_id: str) -> Document:
+def pipe_document(document: ReadOnlyDocument, service_id: UUID) -> answers.Pipe:
     pipe, sections = pipe_from(document), sections_of(document)
     source = api_source(sections)
     if isinstance(pipe.source, KafkaSource):
         source["kafka"] = source["kafka"] | {"consumerGroup": pipe.source.group_of(pipe.uid)}
-    return {
-        "id": pipe.uid,
-        "serviceId": service_id,
-        "name": pipe.shown_name,
-        "objectName": pipe.name,  # not in the cloud's API: for commands
-        "state": state_of(pipe),
-        "progress": progress_document(pipe),
-        "scaling": DEFAULT_SCALING | sections.scaling,
-        "source": source,
-        "destination": shown_destination(pipe, sections.destination),
-        "fieldMappings": sections.field_mappings,
-        "settings": sections.settings,
-        "createdAt": pipe.created_at,
-        "updatedAt": pipe.status.updated_at or pipe.created_at,
-    }
+    return answers.Pipe(
+        id=UUID(pipe.uid),
+        service_id=service_id,
+        name=pipe.shown_name,
+        object_name=pipe.name,
+        state=state_of(pipe),
+        progress=progress_document(pipe),
+        scaling=as_stored(DEFAULT_SCALING | sections.scaling),
+        source=as_stored(source),
+        destination=as_stored(shown_destination(pipe, sections.destination)),
+        field_mappings=as_stored(sections.field_mappings),
+        settings=as_stored(sections.settings),
+        created_at=pipe.created_at,
+        updated_at=pipe.status.updated_at or pipe.created_at,
+    )
 
 
 def shown_destination(pipe: Pipe, stored: ReadOnlyDocument) -> Document:
@@ -66,13 +69,12 @@ def expected_phase(pipe: Pipe) -> PipePhase:
     return PipePhase.PROVISIONING if phase in AT_REST else phase
 
 
-def progress_document(pipe: Pipe) -> Document:
-    """Returns fields that the cloud's API does not have."""
-    status = pipe.status
-    said = {"reason": status.reason or None, "message": status.message or None}
-    return {
-        **(said if pipe.is_current or pipe.deleting else {}),
-        **write(status.figures),
-        "badFiles": [{"path": each.path, "error": each.error} for each in status.bad_files] or None,
-        "deleting": pipe.deleting or None,
-    }
+def progress_document(pipe: Pipe) -> answers.PipeProgress:
+    status, is_valid = pipe.status, pipe.is_current or pipe.deleting
+    return answers.PipeProgress.from_record(
+        status.figures,
+        reason=status.reason or None if is_valid else None,
+        message=status.message or None if is_valid else None,
+        bad_files=[answers.BadFile.from_record(each) for each in status.bad_files] or None,
+        deleting=pipe.deleting or None,
+    )

@@ -2,12 +2,10 @@
 
 from __future__ import annotations
 
-import json
 import threading
 from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import cached_property
-from typing import Any
 from uuid import UUID
 
 from clickhouse_byoc.contract.documents import Document
@@ -15,6 +13,8 @@ from clickhouse_byoc.contract.model import Service
 from clickhouse_byoc.contract.objects import service_from
 from clickhouse_byoc.contract.unreadable import parse_readable
 from clickhouse_byoc.operations.cluster import SERVICE, WAREHOUSE
+from clickhouse_byoc.server.api.answers import services as answers
+from clickhouse_byoc.server.api.responses import json_text
 from clickhouse_byoc.server.clusters.cluster_state import ClusterState
 from clickhouse_byoc.server.database.tables.infrastructure import Infrastructure
 from clickhouse_byoc.server.services.service_document import service_document
@@ -25,7 +25,7 @@ class RenderedService:
     spec: Service
     service: Document
     warehouse: Document | None
-    document: dict[str, Any]
+    answer: answers.Service
 
     @cached_property
     def id(self) -> UUID:
@@ -33,7 +33,7 @@ class RenderedService:
 
     @cached_property
     def text(self) -> bytes:
-        return json.dumps(self.document, ensure_ascii=False, separators=(",", ":")).encode()
+        return json_text(self.answer)
 
     @cached_property
     def tags(self) -> dict[str, str]:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from uuid import UUID
 
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.model import Service
@@ -16,12 +17,18 @@ from clickhouse_byoc.operations.services.allowlist import shown_networks
 from clickhouse_byoc.operations.services.view import service_view
 from clickhouse_byoc.operations.warehouses.bucket_role import server_role
 from clickhouse_byoc.operations.warehouses.role_request import Place
+from clickhouse_byoc.server.api.answers import services as answers
 from clickhouse_byoc.server.database.tables.infrastructure import Infrastructure
 from clickhouse_byoc.server.services.progress_document import progress_document, restore_document
-from clickhouse_byoc.server.services.scaling_document import scaling_fields
+from clickhouse_byoc.server.services.scaling_document import (
+    HORIZONTAL,
+    base_sizes,
+    current_scaling,
+    schedule_document,
+)
 from clickhouse_byoc.server.services.service_state import state_inputs, state_of
 
-PROTOCOLS = {
+PROTOCOLS: dict[str, answers.Protocol] = {
     "ingress-https": "https",
     "ingress-native-tls": "nativesecure",
     "https": "https",
@@ -34,8 +41,7 @@ PROTOCOLS = {
 
 def service_document(
     infrastructure: Infrastructure, service: Document, warehouse: Document | None
-) -> Document:
-    """Fields without a value are left out."""
+) -> answers.Service:
     spec, shared = service_from(service), requested_warehouse(warehouse or {})
     status = service_status_of(service)
     state = state_of(state_inputs(spec, status))
@@ -44,65 +50,76 @@ def service_document(
         region=infrastructure.region_id,
         account=infrastructure.account_id,
     )
-    found: Document = {
-        "id": spec.uid,
-        "name": spec.shown_name,
-        "objectName": spec.name,  # not in the cloud's API: for commands
-        "warehouseName": spec.warehouse,  # likewise
-        "provider": infrastructure.cloud_provider,
-        "region": infrastructure.region_id,
-        "byocId": str(infrastructure.id),
-        "state": state.value,
-        "progress": progress_document(spec, service_view(service), state),
-        "restore": restore_document(warehouse) if warehouse and shared.restore_from else None,
-        "clickhouseVersion": status.version or None,
-        "endpoints": [*endpoints(status), *mysql_endpoint(spec, status)],
-        "mysqlEnabled": spec.mysql,  # not in the cloud's API: known before there are endpoints
-        "createdAt": service["metadata"]["creationTimestamp"],
-        "isPrimary": spec.is_primary,
-        "hasSecondaries": spec.is_primary and has_several_services(warehouse),
-        "isReadonly": spec.read_only,
-        "dataWarehouseId": shared.uid or None,
-        "keepsData": shared.retention is Retention.RETAIN,  # not in the cloud's API: at a deletion
-        "iamRole": server_role(infrastructure.cloud_provider, place, shared),
-        "releaseChannel": shared.channel.value,
-        "hasTransparentDataEncryption": shared.encryption is not None,
-        "enableCoreDumps": False,
-        "ipAccessList": [
-            {"source": each.source, "description": each.description}
+    base = base_sizes(spec, status)
+    has_range = base.mode == HORIZONTAL
+    return answers.Service(
+        id=UUID(spec.uid),
+        name=spec.shown_name,
+        object_name=spec.name,
+        warehouse_name=spec.warehouse,
+        provider=infrastructure.cloud_provider,
+        region=infrastructure.region_id,
+        byoc_id=infrastructure.id,
+        state=state,
+        progress=progress_document(spec, service_view(service), state),
+        restore=restore_document(warehouse) if warehouse and shared.restore_from else None,
+        clickhouse_version=status.version or None,
+        endpoints=[*endpoints(status), *mysql_endpoint(spec, status)],
+        mysql_enabled=spec.mysql,
+        created_at=service["metadata"]["creationTimestamp"],
+        is_primary=spec.is_primary,
+        has_secondaries=spec.is_primary and has_several_services(warehouse),
+        is_readonly=spec.read_only,
+        data_warehouse_id=UUID(shared.uid) if shared.uid else None,
+        keeps_data=shared.retention is Retention.RETAIN,
+        iam_role=server_role(infrastructure.cloud_provider, place, shared),
+        release_channel=shared.channel.value,
+        has_transparent_data_encryption=shared.encryption is not None,
+        enable_core_dumps=False,
+        ip_access_list=[
+            answers.AllowedAddress(source=each.source, description=each.description)
             for each in shown_networks(spec.allowlist)
         ],
-        "privateEndpointIds": list(spec.private_endpoint_ids),
-        "availablePrivateEndpointIds": [],
-        "tags": [{"key": key, "value": value} for key, value in spec.tags],
-        **scaling_fields(spec, status),
-    }
-    return {name: value for name, value in found.items() if value is not None}
+        private_endpoint_ids=list(spec.private_endpoint_ids),
+        available_private_endpoint_ids=[],
+        tags=[answers.Tag(key=key, value=value) for key, value in spec.tags],
+        autoscaling_mode=base.mode,
+        min_replica_memory_gb=base.min_gib,
+        max_replica_memory_gb=base.max_gib,
+        replica_memory_gb=base.min_gib if has_range else None,
+        num_replicas=None if has_range else base.min_replicas,
+        min_replicas=base.min_replicas if has_range else None,
+        max_replicas=base.max_replicas if has_range else None,
+        idle_scaling=base.sleeps,
+        idle_timeout_minutes=base.idle_minutes,
+        current_scaling=current_scaling(spec, status, base),
+        scaling_schedule=schedule_document(spec, status) if spec.schedule else None,
+    )
 
 
-def endpoints(status: ServiceStatus) -> Iterator[Document]:
+def endpoints(status: ServiceStatus) -> Iterator[answers.Endpoint]:
     """Yields one endpoint for each protocol. Clients use the first that fits."""
     found = {each.name: each for each in status.endpoints}
     shown = set()
     for name, protocol in PROTOCOLS.items():
         if name in found and protocol not in shown:
             shown.add(protocol)
-            yield {
-                "protocol": protocol,
-                "host": found[name].host,
-                "port": found[name].port,
-                "username": "default",
-            }
+            yield answers.Endpoint(
+                protocol=protocol,
+                host=found[name].host,
+                port=found[name].port,
+                username="default",
+            )
 
 
-def mysql_endpoint(service: Service, status: ServiceStatus) -> Iterator[Document]:
+def mysql_endpoint(service: Service, status: ServiceStatus) -> Iterator[answers.Endpoint]:
     """Reflects a change at once, because the Terraform provider reads it back to see the switch."""
     hosts = {each.name: each.host for each in status.endpoints}
     is_current = status.observed_generation >= service.generation
     host = hosts.get(MYSQL_ENDPOINT if is_current else "ingress-https")
     if service.mysql and host:
         user = mysql_user(service.name)
-        yield {"protocol": "mysql", "host": host, "port": MYSQL_TLS_PORT, "username": user}
+        yield answers.Endpoint(protocol="mysql", host=host, port=MYSQL_TLS_PORT, username=user)
 
 
 def has_several_services(warehouse: Document | None) -> bool:

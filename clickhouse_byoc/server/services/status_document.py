@@ -3,70 +3,65 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from dataclasses import asdict
 
-from pydantic.alias_generators import to_camel
-
-from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.limits import UNIT_GIB
 from clickhouse_byoc.contract.problems import problems_in
 from clickhouse_byoc.contract.service_status import ReplicaStatus, ServiceStatus
 from clickhouse_byoc.contract.warehouse_status import warehouse_status_of
 from clickhouse_byoc.operations.services.estimates import duration_of_new_replicas
 from clickhouse_byoc.operations.services.view import service_view
+from clickhouse_byoc.server.api.answers import status as answers
 from clickhouse_byoc.server.clusters.clusters import KnownService
 from clickhouse_byoc.server.services.rendered_services import RenderedService
 from clickhouse_byoc.server.services.scaling_document import duration_document
 
-MEMBER_FIELDS = ("id", "name", "state", "isPrimary", "isReadonly", "progress")
 
-
-def status_document(service: KnownService, members: Iterable[RenderedService]) -> Document:
+def status_document(
+    service: KnownService, members: Iterable[RenderedService]
+) -> answers.ServiceStatus:
     """`members` are the services of its warehouse that the caller may see."""
     view, status = service_view(service.document), service.status
     duration = duration_of_new_replicas(service.spec, service.warehouse)
     asleep, pending = view.condition("Asleep"), view.condition("UpToDate")
-    return {
-        "phase": view.phase,
-        "since": status.since,
-        "replicas": [replica_document(each) for each in view.replicas],
-        "lastChange": last_change(status),
-        "newReplicas": duration_document(duration) if duration else None,
-        "lastStartSeconds": status.last_start_seconds,
-        "awakeReason": asleep.reason if asleep and asleep.status == "False" else None,
-        "pendingUpdate": pending.message if pending and pending.status == "False" else None,
-        "problems": problem_documents(service),
-        "warehouse": warehouse_document(service, members),
-        "lastSeenAt": None if service.state.is_current else service.state.seen_at,
-    }
+    return answers.ServiceStatus(
+        phase=view.phase,
+        since=status.since,
+        replicas=[replica_document(each) for each in view.replicas],
+        last_change=last_change(status),
+        new_replicas=duration_document(duration),
+        last_start_seconds=status.last_start_seconds,
+        awake_reason=asleep.reason if asleep and asleep.status == "False" else None,
+        pending_update=pending.message if pending and pending.status == "False" else None,
+        problems=problem_documents(service),
+        warehouse=warehouse_document(service, members),
+        last_seen_at=None if service.state.is_current else service.state.seen_at,
+    )
 
 
-def problem_documents(service: KnownService) -> list[Document]:
+def problem_documents(service: KnownService) -> list[answers.ServiceProblem]:
     """Returns the service's problems, then its warehouse's. Start-up waits count as progress."""
     statuses = (service.status, warehouse_status_of(service.warehouse))
     found = (each for status in statuses for each in problems_in(status) if not each.starting)
     return [
-        {"condition": each.condition, "reason": each.reason, "message": each.message}
+        answers.ServiceProblem.from_record(each)
         for each in {each.message: each for each in found}.values()
     ]
 
 
-def replica_document(replica: ReplicaStatus) -> Document:
+def replica_document(replica: ReplicaStatus) -> answers.Replica:
     gib, copy = replica.memory_gib, replica.copy
-    return {
-        "id": replica.rid,
-        "phase": replica.phase,
-        "serving": replica.serving,
-        "memoryGb": gib,
-        "cpuCores": gib // UNIT_GIB if gib else None,
-        "reason": replica.reason or None,
-        "copyProgress": {to_camel(name): each for name, each in asdict(copy).items()}
-        if copy
-        else None,
-    }
+    return answers.Replica(
+        id=replica.rid,
+        phase=replica.phase,
+        serving=replica.serving,
+        memory_gb=gib,
+        cpu_cores=gib // UNIT_GIB if gib else None,
+        reason=replica.reason or None,
+        copy_progress=answers.ReplicaCopy.from_record(copy) if copy else None,
+    )
 
 
-def last_change(status: ServiceStatus) -> Document | None:
+def last_change(status: ServiceStatus) -> answers.LastChange | None:
     """Returns None unless the service has been ready ever since the change began.
 
     A wake-up or a recovery continues the operation before it, whose times then mean nothing.
@@ -75,14 +70,18 @@ def last_change(status: ServiceStatus) -> Document | None:
     ready_since = ready.last_transition_time if ready and ready.status == "True" else None
     if not (ready_since and op and op.started and op.finished) or ready_since > op.started:
         return None
-    return {"seconds": (op.finished - op.started).total_seconds(), "endedAt": op.finished}
+    return answers.LastChange(
+        seconds=int((op.finished - op.started).total_seconds()), ended_at=op.finished
+    )
 
 
-def warehouse_document(service: KnownService, members: Iterable[RenderedService]) -> Document:
+def warehouse_document(
+    service: KnownService, members: Iterable[RenderedService]
+) -> answers.WarehouseSummary:
     data = warehouse_status_of(service.warehouse).data
     ordered = sorted(members, key=lambda each: (not each.spec.is_primary, each.spec.shown_name))
-    return {
-        "name": service.warehouse_name,
-        "dataBytes": data.size.bytes if data else None,
-        "services": [{name: each.document[name] for name in MEMBER_FIELDS} for each in ordered],
-    }
+    return answers.WarehouseSummary(
+        name=service.warehouse_name,
+        data_bytes=data.size.bytes if data else None,
+        services=[answers.WarehouseService.from_record(each.answer) for each in ordered],
+    )

@@ -3,6 +3,7 @@
 from typing import Any
 
 from clickhouse_byoc.contract.names import GROUP, NAMESPACE
+from clickhouse_byoc.server.api.responses import json_value
 from clickhouse_byoc.server.database.tables.infrastructure import Infrastructure
 from clickhouse_byoc.server.services.service_document import service_document
 from tests.control.controller.stage import Stage
@@ -15,4 +16,4 @@ def api_service(stage: Stage, name: str) -> dict[str, Any]:
     infrastructure = Infrastructure(
         cloud_provider="aws", deployment="acme", region_id="us-east-1", account_id="111111111111"
     )
-    return service_document(infrastructure, service, warehouse)
+    return json_value(service_document(infrastructure, service, warehouse))

@@ -2,9 +2,13 @@ from typing import Any
 
 import pytest
 
+from clickhouse_byoc.contract.documents import DRAFT
 from clickhouse_byoc.contract.objects import service_from
 from clickhouse_byoc.operations.services.weekly_schedule import WeeklyEntry, rule
-from clickhouse_byoc.server.services.scaling_document import entry_id, scaling_fields
+from clickhouse_byoc.server.api.responses import json_value
+from clickhouse_byoc.server.database.tables.infrastructure import Infrastructure
+from clickhouse_byoc.server.services.scaling_document import entry_id
+from clickhouse_byoc.server.services.service_document import service_document
 
 NIGHT = rule(WeeklyEntry(name="night", weekdays=(0, 6), start_hour=22, end_hour=6, replicas=2))
 BIG = rule(WeeklyEntry(name="day", weekdays=(1,), start_hour=6, end_hour=24, memory_gib=32))
@@ -16,10 +20,15 @@ ENDED = {"rule": "night"}
 def service(status: dict[str, Any] | None = None, **spec: Any) -> dict[str, Any]:
     memory = {"minGib": 16, "maxGib": 64, "gib": spec.pop("gib", 16)}
     return {
-        "metadata": {"uid": "00000000-0000-4000-8000-000000000001"},
+        "metadata": DRAFT | {"uid": "00000000-0000-4000-8000-000000000001"},
         "spec": {"warehouse": "lake", "role": "primary", "replicas": 4, "memory": memory, **spec},
         "status": {"scaling": status or {}},
     }
+
+
+def shown(document: dict[str, Any]) -> dict[str, Any]:
+    place = Infrastructure(cloud_provider="aws", deployment="a", region_id="r", account_id="1")
+    return json_value(service_document(place, document, None))
 
 
 BAND = {"horizontal": {"minReplicas": 2, "maxReplicas": 8}}
@@ -43,7 +52,7 @@ CASES = {
 
 @pytest.mark.parametrize(("document", "base", "effective"), CASES.values(), ids=CASES.keys())
 def test_base_and_effective_sizes(document: dict, base: tuple, effective: tuple) -> None:
-    fields = scaling_fields(service_from(document), document["status"])
+    fields = shown(document)
     current = fields["currentScaling"]
     names = ("MinReplicaMemoryGb", "MaxReplicaMemoryGb", "MinReplicas", "MaxReplicas")
     assert tuple(current[f"effective{name}"] for name in names) == effective
@@ -54,8 +63,8 @@ def test_base_and_effective_sizes(document: dict, base: tuple, effective: tuple)
 
 def test_the_active_entry_is_named() -> None:
     document = service(ACTIVE, replicas=2, schedule=[NIGHT, BIG])
-    fields = scaling_fields(service_from(document), document["status"])
-    night = entry_id(service_from(document), "night")
+    fields = shown(document)
+    night = str(entry_id(service_from(document), "night"))
     assert fields["currentScaling"]["activeEntryId"] == night
     [first, second] = fields["scalingSchedule"]["entries"]
     assert (first["id"], first["isActiveNow"], second["isActiveNow"]) == (night, True, False)

@@ -8,6 +8,7 @@ from threading import Event
 import pytest
 
 from clickhouse_byoc.contract.objects import service_from
+from clickhouse_byoc.contract.service_status import service_status_of
 from clickhouse_byoc.errors import UnreachableError
 from clickhouse_byoc.operations.alerts import ActiveAlert, Verdict, scope_of
 from clickhouse_byoc.server.clusters.shared_readings import SharedReadings
@@ -84,4 +85,11 @@ def test_a_slow_reading_is_not_started_again_and_holds_up_no_other() -> None:
 def test_only_a_change_without_downtime_is_timed(ready_since: str, seconds: int | None) -> None:
     op = {"started": "2026-05-04T12:00:00Z", "finished": "2026-05-04T12:02:00Z"}
     ready = {"type": "Ready", "status": "True", "lastTransitionTime": f"2026-05-04T{ready_since}Z"}
-    assert (last_change({"op": op, "conditions": [ready]}) or {}).get("seconds") == seconds
+    assert (
+        getattr(
+            last_change(service_status_of({"status": {"op": op, "conditions": [ready]}})),
+            "seconds",
+            None,
+        )
+        == seconds
+    )

@@ -1,2 +1,1 @@
-"""What operations answer, for the OpenAPI document. Routes build their answers as plain values, and
-the tests compare every answer with these classes."""
+"""What operations answer. Routes return these classes, and the OpenAPI document describes them."""

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
-from typing import Annotated, TypeVar
+from dataclasses import dataclass, field, fields
+from typing import Annotated, Any, ClassVar, Self, TypeVar, dataclass_transform
 
-from pydantic import BaseModel, ConfigDict, Field
+from pydantic import ConfigDict, Field, TypeAdapter
 from pydantic.alias_generators import to_camel
 
 ADDITION = "x-addition"
@@ -18,16 +18,44 @@ T = TypeVar("T")
 Added = Annotated[T, Field(json_schema_extra={ADDITION: True})]
 
 
-class Answer(BaseModel):
-    """A field that may be None is left out when it is. The docstring of a field describes it;
-    openapi/vocabulary.py has those that mean the same everywhere."""
+def complete_schema(schema: dict[str, Any], kind: type) -> None:
+    """Marks the schema, and describes inherited fields, whose docstrings pydantic does not read."""
+    schema[IS_ANSWER] = True
+    if kind.__base__ is not Answer:
+        for name, inherited in TypeAdapter(kind.__base__).json_schema()["properties"].items():
+            if "description" in inherited:
+                schema["properties"][name]["description"] = inherited["description"]
 
-    model_config = ConfigDict(
+
+@dataclass_transform(kw_only_default=True, field_specifiers=(field,))
+class Answer:
+    """Each subclass is a dataclass. Its values are checked by mypy and not at run time, so that a
+    word of a newer release in a cluster does not make a request fail.
+
+    A field that may be None is left out when it is. The docstring of a field describes it;
+    openapi/vocabulary.py has those that mean the same everywhere.
+    """
+
+    json_names: ClassVar[dict[str, str]]
+    __pydantic_config__ = ConfigDict(
         alias_generator=to_camel,
         use_attribute_docstrings=True,
-        defer_build=True,
-        json_schema_extra={IS_ANSWER: True},
+        json_schema_extra=complete_schema,
     )
+
+    def __init_subclass__(cls) -> None:
+        declared = fields(dataclass(kw_only=True)(cls))  # type: ignore[arg-type]
+        cls.json_names = {f.name: f.metadata.get("alias") or to_camel(f.name) for f in declared}
+
+    @classmethod
+    def from_record(cls, record: object, **others: Any) -> Self:
+        """Takes each field that is not in `others` from the attribute of the same name."""
+        return cls(**{n: getattr(record, n) for n in cls.json_names if n not in others}, **others)
+
+
+def as_stored(value: object) -> Any:
+    """Marks JSON from the database or a cluster that has the form of its answer already."""
+    return value
 
 
 @dataclass(frozen=True)

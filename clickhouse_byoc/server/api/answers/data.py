@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+from dataclasses import field
 from datetime import datetime
 from typing import Literal
 from uuid import UUID
-
-from pydantic import Field
 
 from clickhouse_byoc.server.api.answers.base import Added, Answer
 
@@ -36,10 +36,10 @@ class BackupDetails(Answer):
     """With the files of the backups that it builds on."""
     rows: int | None = None
     expires_at: datetime | None = None
-    dependents: list[str] | None = None
+    dependents: Sequence[str] | None = None
     """The backups that need its files. Lists leave out this field and the following ones."""
-    not_included: list[str] | None = None
-    tables: list[BackupTable] | None = None
+    not_included: Sequence[str] | None = None
+    tables: Sequence[BackupTable] | None = None
     tables_omitted: int | None = None
     """The number of further tables."""
 
@@ -90,7 +90,7 @@ class StorageReport(Answer):
     missing_objects: int
     """Objects that a replica refers to and the bucket does not have."""
     unconfirmed_objects: int
-    missing_examples: list[str]
+    missing_examples: Sequence[str]
     kept_because: str | None = None
     """Why the garbage was not deleted."""
     sweep: Sweep | None = None
@@ -98,12 +98,12 @@ class StorageReport(Answer):
 
 class Storage(Answer):
     seeding: bool
-    garbage: Literal["report", "delete"] | None = None
+    garbage: Literal["report", "delete", "ignore"] | None = None
     report: StorageReport | None = None
     """The result of the collector's last pass."""
     last_sweep: Sweep | None = None
     """The last deletion of garbage."""
-    pass_: str | None = Field(default=None, alias="pass")
+    pass_: str | None = field(default=None, metadata={"alias": "pass"})
     """What the collector is doing or waiting for."""
     next_pass_at: datetime | None = None
     is_refreshing: bool | None = None
@@ -119,13 +119,13 @@ class Drill(Answer):
     started_at: datetime
     finished_at: datetime | None = None
     compared_tables: int
-    differing_tables: list[str]
-    not_restored: list[str]
+    differing_tables: Sequence[str]
+    not_restored: Sequence[str]
 
 
 class Activation(Answer):
     inactive_count: int
-    inactive: list[str]
+    inactive: Sequence[str]
     is_drill: bool
     is_pending: bool
     """Whether an activation was requested and has not finished."""

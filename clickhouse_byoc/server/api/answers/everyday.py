@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from datetime import datetime
 from typing import Literal
 from uuid import UUID
@@ -14,12 +15,12 @@ class DatabaseUser(Answer):
     name: str
     access: Literal["read-only", "read-write", "admin", "custom"]
     """`custom` stands for other grants or roles, which `SHOW GRANTS` lists."""
-    databases: list[str]
+    databases: Sequence[str]
     """Those on which it has grants. Empty if they are on all, or if it has none."""
-    roles: list[str]
+    roles: Sequence[str]
     is_built_in: bool
     """Whether it is defined in a file of the servers, so that these operations cannot change it."""
-    methods: list[str]
+    methods: Sequence[str]
     """How it logs in, as in `system.users`."""
 
 
@@ -42,9 +43,9 @@ class RunningQuery(Answer):
 
 
 class RunningQueries(Answer):
-    queries: list[RunningQuery]
+    queries: Sequence[RunningQuery]
     """The longest first."""
-    silent_replicas: list[str]
+    silent_replicas: Sequence[str]
     """They did not answer, so their queries are missing."""
 
 
@@ -99,11 +100,11 @@ class TableRestore(Answer):
     read_bytes: int
     total_bytes: int
     rows: int
-    tables: list[str]
+    tables: Sequence[str]
     """By their names in the backup."""
-    views: list[str]
+    views: Sequence[str]
     """With dictionaries, and tables that have no rows of their own."""
-    skipped: list[str]
+    skipped: Sequence[str]
     """Objects that are not restored, each with the reason."""
     started_at: datetime | None = None
     finished_at: datetime | None = None

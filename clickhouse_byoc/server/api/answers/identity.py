@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping, Sequence
+from dataclasses import field
 from datetime import datetime
 from typing import Any, Literal
 from uuid import UUID
-
-from pydantic import Field
 
 from clickhouse_byoc.server.api.answers.base import Added, Answer
 from clickhouse_byoc.server.api.answers.infrastructures import InfrastructureSummary
@@ -27,13 +27,13 @@ class Caller(Answer):
     """The organization of an API key."""
     user_id: UUID | None = None
     email: str | None = None
-    organizations: list[Membership] | None = None
+    organizations: Sequence[Membership] | None = None
     """The organizations of a person."""
 
 
 class Permissions(Answer):
-    organization: list[str]
-    services: dict[str, list[str]]
+    organization: Sequence[str]
+    services: Mapping[str, Sequence[str]]
     """By the ID of the service, or `*`."""
 
 
@@ -46,9 +46,9 @@ class Organization(Answer):
     id: UUID
     name: str
     created_at: datetime
-    byoc_config: list[InfrastructureSummary]
+    byoc_config: Sequence[InfrastructureSummary]
     """Its infrastructures, without deleted ones."""
-    private_endpoints: list[Any] = Field(max_length=0)
+    private_endpoints: list[Any] = field(metadata={"max_length": 0})
     """Always empty: private endpoints belong to services."""
     enable_core_dumps: bool
     capabilities: Capabilities
@@ -83,14 +83,16 @@ class Activity(Answer):
     target_key_id: UUID | None = None
     """The key that was changed."""
     key_update_type: str | None = None
-    target_role_ids: list[UUID] | None = None
-    target_role_names: list[str] | None = None
+    target_actor_ids: Sequence[str] | None = None
+    """The members whose roles were changed, or who were removed."""
+    target_role_ids: Sequence[UUID] | None = None
+    target_role_names: Sequence[str] | None = None
     service_name: Added[str | None] = None
     """The name at that time."""
     infrastructure_id: Added[UUID | None] = None
-    before: Added[dict[str, Any] | None] = None
+    before: Added[Mapping[str, Any] | None] = None
     """The changed values before the change. Secrets are masked."""
-    after: Added[dict[str, Any] | None] = None
+    after: Added[Mapping[str, Any] | None] = None
     """The same values after it."""
 
 
@@ -105,7 +107,7 @@ class Member(Answer):
     name: str
     email: str
     joined_at: datetime
-    assigned_roles: list[AssignedRole]
+    assigned_roles: Sequence[AssignedRole]
     role: Literal["admin", "developer"] | None = None
     """Deprecated: use `assignedRoles`."""
 
@@ -115,7 +117,7 @@ class Invitation(Answer):
     email: str
     created_at: datetime
     expire_at: datetime
-    assigned_roles: list[AssignedRole]
+    assigned_roles: Sequence[AssignedRole]
     role: Literal["admin", "developer"] | None = None
     """Deprecated: use `assignedRoles`."""
     link: Added[str | None] = None
@@ -127,9 +129,9 @@ class RolePolicy(Answer):
     role_id: UUID
     tenant_id: str
     allow_deny: Literal["ALLOW", "DENY"]
-    permissions: list[str]
-    resources: list[str]
-    tags: dict[str, Any] | None = None
+    permissions: Sequence[str]
+    resources: Sequence[str]
+    tags: Mapping[str, Any] | None = None
 
 
 class Role(Answer):
@@ -139,8 +141,8 @@ class Role(Answer):
     """System roles cannot be changed."""
     tenant_id: str
     owner_id: str
-    actors: list[str]
-    policies: list[RolePolicy]
+    actors: Sequence[str]
+    policies: Sequence[RolePolicy]
     created_at: datetime
     updated_at: datetime
 
@@ -149,8 +151,8 @@ class Key(Answer):
     id: UUID
     name: str
     state: Literal["enabled", "disabled"]
-    assigned_roles: list[AssignedRole]
-    roles: list[str]
+    assigned_roles: Sequence[AssignedRole]
+    roles: Sequence[str]
     """Deprecated: use `assignedRoles`."""
     key_suffix: str
     """The last four characters of the key's ID."""
@@ -158,7 +160,7 @@ class Key(Answer):
     expire_at: datetime | None = None
     used_at: datetime | None = None
     """When it was last used."""
-    ip_access_list: list[AllowedAddress] | None = None
+    ip_access_list: Sequence[AllowedAddress] | None = None
 
 
 class CreatedKey(Answer):

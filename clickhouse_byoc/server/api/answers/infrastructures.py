@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping, Sequence
 from datetime import datetime
 from uuid import UUID
 
@@ -26,12 +27,12 @@ class Infrastructure(InfrastructureSummary):
     enable_private_load_balancer: bool
     enable_public_load_balancer: bool
     vpc_cidr_range: str | None = None
-    vpc_availability_zone_list: list[str]
+    vpc_availability_zone_list: Sequence[str]
     is_byo_vpc: bool
     """Whether it runs in a network that existed before."""
     byo_vpc_id: str | None = None
-    byo_vpc_private_subnet_ids: list[str] | None = None
-    byo_vpc_pod_cidr_range_names: list[str] | None = None
+    byo_vpc_private_subnet_ids: Sequence[str] | None = None
+    byo_vpc_pod_cidr_range_names: Sequence[str] | None = None
     byo_vpc_shared_vpc_host_project_id: str | None = None
     keeps_data: Added[bool]
     """Whether its buckets stay in the account when it is deleted."""
@@ -45,7 +46,7 @@ class Stage(Answer):
     message: str | None = None
     """For a failure, the cloud's own error."""
     updated_at: datetime
-    sub_stages: list[Stage] | None = None
+    sub_stages: Sequence[Stage] | None = None
     """Single resources."""
 
 
@@ -61,14 +62,14 @@ class InfrastructureProgress(Answer):
     id: UUID
     status: Status
     updated_at: datetime
-    stages: list[Stage]
+    stages: Sequence[Stage]
     """Empty for a stack that people maintain."""
     run: Added[Run | None] = None
     """The current or last change."""
 
 
 class InfrastructureTags(Answer):
-    tags: dict[str, str]
+    tags: Mapping[str, str]
 
 
 class InfrastructureEndpointConfig(Answer):
@@ -93,7 +94,7 @@ class Validation(Answer):
     """Whether this server can create infrastructures in that cloud."""
     all_passed: bool
     any_passed: bool
-    checks: list[Check]
+    checks: Sequence[Check]
 
 
 class TemplateAvailability(Answer):
@@ -106,7 +107,7 @@ class TemplateAvailability(Answer):
 
 class Region(Answer):
     region_id: str
-    availability_zone_suffixes: list[str]
+    availability_zone_suffixes: Sequence[str]
     """The letters of its zones."""
 
 
@@ -127,21 +128,21 @@ class Finding(Answer):
     """`unknown` if it could not be checked."""
     found: str
     remedy: str | None = None
-    denied_permissions: list[DeniedPermission]
+    denied_permissions: Sequence[DeniedPermission]
 
 
 class AccountCheck(Answer):
     passed: bool
     """Whether the infrastructure can be built."""
     checked_at: datetime
-    findings: list[Finding]
+    findings: Sequence[Finding]
 
 
 class Draft(Answer):
     id: UUID
     """The infrastructure gets the same."""
     choices: Choices
-    problems: list[DraftProblem]
+    problems: Sequence[DraftProblem]
     """Choices that are missing or invalid. They are found without access to the account."""
     last_check: AccountCheck | None = None
     """A change of the choices removes it."""
@@ -163,7 +164,7 @@ class AccessRequest(Answer):
     name: str
     requester: str
     service: str | None = None
-    scopes: list[str]
+    scopes: Sequence[str]
     reason: str
     duration_minutes: int
     phase: str
@@ -173,7 +174,7 @@ class AccessRequest(Answer):
     created_at: datetime
     expires_at: datetime | None = None
     ended_at: datetime | None = None
-    log: list[AccessLogEntry]
+    log: Sequence[AccessLogEntry]
 
 
 class SqlAccess(Answer):
@@ -187,7 +188,7 @@ class AccessCredentials(Answer):
     expires_at: datetime | None = None
     kubeconfig: str | None = None
     sql: SqlAccess | None = None
-    monitoring: dict[str, str]
+    monitoring: Mapping[str, str]
     """URLs in the tailnet, by program."""
 
 

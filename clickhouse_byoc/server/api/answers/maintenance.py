@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping, Sequence
 from datetime import date, datetime
 from typing import Literal
 
@@ -12,9 +13,9 @@ class Route(Answer):
     reach: Literal["public", "private", "privateLink", "cluster", "unknown"]
     """From where it works."""
     host: str
-    ports: dict[str, int]
+    ports: Mapping[str, int]
     """By protocol."""
-    source_ranges: list[str]
+    source_ranges: Sequence[str]
     """The networks that its load balancer admits."""
 
 
@@ -27,7 +28,7 @@ class CallerAdmission(Answer):
 
 
 class Connection(Answer):
-    routes: list[Route]
+    routes: Sequence[Route]
     migrations_host: str | None = None
     """For tools that change the schema."""
     ca_certificate: str | None = None
@@ -55,8 +56,8 @@ class Version(Answer):
     """Whether the controller has seen the last change."""
     waits_because: str | None = None
     problem: str | None = None
-    services: list[ServiceInUpgrade]
-    releases: list[Release]
+    services: Sequence[ServiceInUpgrade]
+    releases: Sequence[Release]
     """Newest first."""
 
 

@@ -3,17 +3,17 @@
 from __future__ import annotations
 
 import datetime
+from collections.abc import Mapping, Sequence
+from dataclasses import field
 from typing import Literal
 from uuid import UUID
-
-from pydantic import Field
 
 from clickhouse_byoc.server.api.answers.base import Added, Answer
 
 
 class ScrapeTarget(Answer):
-    targets: list[str]
-    labels: dict[str, str]
+    targets: Sequence[str]
+    labels: Mapping[str, str]
 
 
 class Series(Answer):
@@ -21,7 +21,7 @@ class Series(Answer):
     replica: str | None = None
     of: str
     """What it is about, if several series have the same name."""
-    points: list[list[float]]
+    points: Sequence[Sequence[float]]
     """Pairs of seconds since 1970 and value. Times without a value are left out."""
 
 
@@ -35,16 +35,16 @@ class Panel(Answer):
     limit: float | None = None
     """The value that needs attention."""
     limit_is_minimum: bool | None = None
-    series: list[Series]
+    series: Sequence[Series]
 
 
 class Charts(Answer):
-    from_: int = Field(alias="from")
+    from_: int = field(metadata={"alias": "from"})
     """In seconds since 1970."""
     to: int
     step: int
     """Seconds between two points."""
-    panels: list[Panel]
+    panels: Sequence[Panel]
 
 
 class LogLine(Answer):
@@ -66,8 +66,8 @@ class QueryShape(Answer):
     failures: int
     total_seconds: float
     median_seconds: float
-    p95_seconds: float = Field(alias="p95Seconds")
-    earlier_p95_seconds: float | None = Field(default=None, alias="earlierP95Seconds")
+    p95_seconds: float = field(metadata={"alias": "p95Seconds"})
+    earlier_p95_seconds: float | None = field(default=None, metadata={"alias": "earlierP95Seconds"})
     """For the preceding period of the same length."""
     is_slower: bool
     """Whether it is significantly slower than in that period."""
@@ -84,42 +84,42 @@ class DailyCost(Answer):
     entity_name: str
     data_warehouse_id: UUID
     service_id: UUID | None = None
-    metrics: dict[str, float]
+    metrics: Mapping[str, float]
     """The parts of the total: `computeCHC`, `storageCHC` and `backupCHC`."""
-    total: float = Field(alias="totalCHC")
+    total: float = field(metadata={"alias": "totalCHC"})
     """In USD."""
-    fee: Added[float] = Field(alias="feeCHC")
+    fee: Added[float] = field(metadata={"alias": "feeCHC"})
     """The operator's part of the total."""
     locked: bool
     """Whether the figures of the day are final."""
 
 
 class CostReport(Answer):
-    total: float = Field(alias="grandTotalCHC")
+    total: float = field(metadata={"alias": "grandTotalCHC"})
     """In USD."""
-    costs: list[DailyCost]
+    costs: Sequence[DailyCost]
 
 
 class DayTotal(Answer):
     date: datetime.date
-    total: float = Field(alias="totalCHC")
+    total: float = field(metadata={"alias": "totalCHC"})
 
 
 class EntityTotal(Answer):
     entity_type: Literal["service", "datawarehouse"]
     entity_id: UUID
     entity_name: str
-    metrics: dict[str, float]
-    total: float = Field(alias="totalCHC")
+    metrics: Mapping[str, float]
+    total: float = field(metadata={"alias": "totalCHC"})
 
 
 class CostSummary(Answer):
-    total: float = Field(alias="grandTotalCHC")
+    total: float = field(metadata={"alias": "grandTotalCHC"})
     """In USD."""
-    days: list[DayTotal]
+    days: Sequence[DayTotal]
     entity_count: int
     """Of all pages."""
-    entities: list[EntityTotal]
+    entities: Sequence[EntityTotal]
 
 
 class PriceRange(Answer):
@@ -147,7 +147,7 @@ class PriceEstimate(Answer):
     current_per_hour: HourlyPrice | None = None
     """Of an existing service."""
     added_per_hour: HourlyPrice
-    per_month: list[float]
+    per_month: Sequence[float]
     """The lowest and the highest total."""
     prices: PriceSource
 
@@ -176,10 +176,10 @@ class Saving(Answer):
 class Bill(Answer):
     usd: float
     """For a month."""
-    items: list[BillItem]
-    shares: list[BillShare]
-    savings: list[Saving]
+    items: Sequence[BillItem]
+    shares: Sequence[BillShare]
+    savings: Sequence[Saving]
     """The largest first."""
     method: str
-    notes: list[str]
+    notes: Sequence[str]
     """What is not included."""

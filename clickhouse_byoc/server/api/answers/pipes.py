@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from datetime import datetime
 from typing import Any
 from uuid import UUID
@@ -34,7 +35,7 @@ class PipeProgress(Answer):
     files_waiting: int | None = None
     files_failed: int | None = None
     files_identical: int | None = None
-    bad_files: list[BadFile] | None = None
+    bad_files: Sequence[BadFile] | None = None
 
 
 class Pipe(Answer):
@@ -47,7 +48,7 @@ class Pipe(Answer):
     progress: Added[PipeProgress]
     source: bodies.Source
     destination: bodies.Destination
-    field_mappings: list[bodies.FieldMapping]
+    field_mappings: Sequence[bodies.FieldMapping]
     scaling: bodies.Scaling
     settings: bodies.Settings
     created_at: datetime
@@ -70,6 +71,6 @@ class SourceField(Answer):
 
 
 class SourceSchema(Answer):
-    fields: list[SourceField]
-    rows: Added[list[list[Any]]]
+    fields: Sequence[SourceField]
+    rows: Added[Sequence[Sequence[Any]]]
     """The first rows, each in the order of the fields."""

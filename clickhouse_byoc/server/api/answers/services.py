@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping, Sequence
 from datetime import datetime
 from typing import Literal
 from uuid import UUID
@@ -11,6 +12,7 @@ from clickhouse_byoc.server.api.answers.base import Added, Answer
 from clickhouse_byoc.server.services.service_state import ServiceState
 
 Mode = Literal["vertical", "horizontal"]
+Protocol = Literal["https", "nativesecure", "mysql", "http", "native"]
 
 
 class AllowedAddress(Answer):
@@ -24,7 +26,7 @@ class Tag(Answer):
 
 
 class Endpoint(Answer):
-    protocol: Literal["https", "nativesecure", "mysql", "http", "native"]
+    protocol: Protocol
     """`http` and `native` have no TLS, and work only inside the cluster."""
     host: str
     port: int
@@ -33,14 +35,14 @@ class Endpoint(Answer):
 
 class ChangeProgress(Answer):
     kind: ChangeKind
-    steps: list[ChangeStep]
+    steps: Sequence[ChangeStep]
     step: ChangeStep
     """The current one."""
 
 
 class ServiceProgress(Answer):
     ready_replicas: int
-    ready_memory_gb: list[int]
+    ready_memory_gb: Sequence[int]
     """The size of each replica that serves."""
     wanted_replicas: int
     wanted_memory_gb: int
@@ -59,8 +61,8 @@ class Restore(Answer):
     backup: str
     message: str
     """The result of the comparison with the backup."""
-    differing_tables: list[str]
-    not_restored: list[str]
+    differing_tables: Sequence[str]
+    not_restored: Sequence[str]
     inactive_count: int
     """Queues, views and external tables that wait for the activation."""
 
@@ -79,7 +81,7 @@ class CurrentScaling(Answer):
 class ScheduleEntry(Answer):
     id: UUID
     name: str
-    weekdays: list[int]
+    weekdays: Sequence[int]
     start_hour_utc: int
     end_hour_utc: int
     autoscaling_mode: Mode
@@ -101,7 +103,7 @@ class BaseScaling(Answer):
 
 
 class Schedule(Answer):
-    entries: list[ScheduleEntry]
+    entries: Sequence[ScheduleEntry]
     base_config: BaseScaling
     """Applies while no entry is active."""
     active_entry_id: UUID | None = None
@@ -132,18 +134,18 @@ class Service(Answer):
     is_readonly: bool
     clickhouse_version: str | None = None
     release_channel: str
-    endpoints: list[Endpoint]
+    endpoints: Sequence[Endpoint]
     """Addresses for clients, one for each protocol."""
     mysql_enabled: Added[bool]
-    ip_access_list: list[AllowedAddress]
-    private_endpoint_ids: list[str]
-    available_private_endpoint_ids: list[str]
+    ip_access_list: Sequence[AllowedAddress]
+    private_endpoint_ids: Sequence[str]
+    available_private_endpoint_ids: Sequence[str]
     """Always empty."""
     iam_role: str | None = None
     """The identity with which the servers read your buckets."""
     has_transparent_data_encryption: bool
     enable_core_dumps: bool
-    tags: list[Tag]
+    tags: Sequence[Tag]
     autoscaling_mode: Mode
     min_replica_memory_gb: int
     max_replica_memory_gb: int
@@ -224,8 +226,8 @@ class AllowedEndpoint(Answer):
 
 class QueryEndpoint(Answer):
     id: UUID
-    open_api_keys: list[UUID]
-    roles: list[str]
+    open_api_keys: Sequence[UUID]
+    roles: Sequence[str]
     allowed_origins: str
 
 
@@ -235,21 +237,21 @@ class Setting(Answer):
 
 
 class SettingList(Answer):
-    settings: list[Setting]
+    settings: Sequence[Setting]
 
 
 class KnownSetting(Answer):
     name: str
     type: Literal["boolean", "integer", "string"]
     description: str
-    enum: list[int] | None = None
+    enum: Sequence[int] | None = None
     warning: str | None = None
     example: str
     """The default."""
 
 
 class KnownSettings(Answer):
-    settings: list[KnownSetting]
+    settings: Sequence[KnownSetting]
 
 
 class SettingWarning(Answer):
@@ -258,5 +260,5 @@ class SettingWarning(Answer):
 
 
 class ChangedSettings(Answer):
-    settings: dict[str, str | int]
-    warnings: list[SettingWarning]
+    settings: Mapping[str, str | int]
+    warnings: Sequence[SettingWarning]

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping, Sequence
 from datetime import datetime
 from typing import Literal
 from uuid import UUID
@@ -54,7 +55,7 @@ class WarehouseSummary(Answer):
     name: str
     data_bytes: int | None = None
     """To within 10 % or 64 MiB."""
-    services: list[WarehouseService]
+    services: Sequence[WarehouseService]
     """Those that the caller may view, the primary first."""
 
 
@@ -71,7 +72,7 @@ class ServiceStatus(Answer):
     """Of the service's object in its cluster."""
     since: datetime | None = None
     """When that phase began."""
-    replicas: list[Replica]
+    replicas: Sequence[Replica]
     last_change: LastChange | None = None
     """Only if the service has been ready ever since that change began."""
     new_replicas: Duration | None = None
@@ -81,7 +82,7 @@ class ServiceStatus(Answer):
     awake_reason: str | None = None
     """Why it does not sleep."""
     pending_update: str | None = None
-    problems: list[ServiceProblem]
+    problems: Sequence[ServiceProblem]
     """Of the service and its warehouse."""
     warehouse: WarehouseSummary
     last_seen_at: datetime | None = None
@@ -97,7 +98,7 @@ class ServiceEvent(Answer):
     """Empty if it would only repeat the reason."""
     action: str | None = None
     """Of a step of the controller, such as `Make`, `Serve`, `Drain` or `Delete`."""
-    replicas: list[str]
+    replicas: Sequence[str]
 
 
 class LoadFigure(Answer):
@@ -119,10 +120,10 @@ class AutoscalerDecision(Answer):
     message: str
     coverage: str
     """How much of the window was measured."""
-    figures: list[LoadFigure]
-    hourly_cpu_millicores: list[int]
+    figures: Sequence[LoadFigure]
+    hourly_cpu_millicores: Sequence[int]
     """Peaks of the last 30 hours, with -1 for an hour without data."""
-    hourly_memory_mib: list[int]
+    hourly_memory_mib: Sequence[int]
     long_window: str | None = None
     """The size that the long window alone suggests."""
     held_back: str | None = None
@@ -155,7 +156,7 @@ class Autoscaling(Answer):
     """Until then, the load does not undo a requested or scheduled size."""
     next_scheduled: ScheduledChange | None = None
     currency: str
-    sizes: list[PricedSize]
+    sizes: Sequence[PricedSize]
     """The limits, the usual sizes between them, and the current and the recommended one."""
 
 
@@ -172,6 +173,6 @@ class HealthVerdict(Answer):
     verdict: Verdict
     problem: str | None = None
     """Why alerts or metrics are not known."""
-    alerts: list[Alert]
-    figures: dict[str, float]
+    alerts: Sequence[Alert]
+    figures: Mapping[str, float]
     """Of the last five minutes, such as `queriesPerSecond`. Unknown ones are left out."""

@@ -23,6 +23,7 @@ from clickhouse_byoc.operations.pipes.pipes import NewPipe, Pipes
 from clickhouse_byoc.operations.services.creation import object_name
 from clickhouse_byoc.server.api.access import ServiceAccess, on_service
 from clickhouse_byoc.server.api.answers import pipes as answers
+from clickhouse_byoc.server.api.answers.base import as_stored
 from clickhouse_byoc.server.api.describing import describe
 from clickhouse_byoc.server.api.pipes.bodies import (
     DiscoveryBody,
@@ -56,8 +57,7 @@ router = APIRouter()
 @router.get(PIPES)
 @describe("List pipes", list[answers.Pipe])
 def pipes(access: Managing) -> Response:
-    service_id = str(access.service_id)
-    found = parse_readable(lambda each: pipe_document(each, service_id), own_pipes(access))
+    found = parse_readable(lambda each: pipe_document(each, access.service_id), own_pipes(access))
     return success(access.request, found)
 
 
@@ -84,7 +84,10 @@ def create(access: Managing, body: NewPipeBody) -> Response:
 @router.get(PIPES + "/context")
 @describe("Get the context of pipes", answers.PipeContext)
 def context(access: Managing) -> Response:
-    return success(access.request, {"gcpWorkloadIdentity": {"supported": False}})
+    return success(
+        access.request,
+        answers.PipeContext(gcp_workload_identity=answers.WorkloadIdentity(supported=False)),
+    )
 
 
 @router.post(PIPES + "/schemaDiscovery")
@@ -94,11 +97,11 @@ def discover(access: Managing, body: DiscoveryBody) -> Response:
     with in_api_words():
         found = operations_of(access).discover(access.service.spec.name, source, credentials)
     fields = [
-        {"name": each.name, "type": each.type, "optional": "Nullable(" in each.type}
+        answers.SourceField(name=each.name, type=each.type, optional="Nullable(" in each.type)
         for each in found.columns
     ]
     rows = [[row.get(each.name) for each in found.columns] for row in found.rows]
-    return success(access.request, {"fields": fields, "rows": rows})
+    return success(access.request, answers.SourceSchema(fields=fields, rows=rows))
 
 
 @router.get(PIPE)
@@ -147,7 +150,7 @@ def scale(access: Managing, pipe_id: UUID, body: Scaling) -> Response:
 @router.get(PIPE + "/settings")
 @describe("Get the settings of a pipe", Settings)
 def settings(access: Managing, pipe_id: UUID) -> Response:
-    return success(access.request, settings_of(require_pipe(access, pipe_id)))
+    return success(access.request, as_stored(settings_of(require_pipe(access, pipe_id))))
 
 
 @router.put(PIPE + "/settings")
@@ -155,7 +158,7 @@ def settings(access: Managing, pipe_id: UUID) -> Response:
 def replace_settings(access: Managing, pipe_id: UUID, body: Settings) -> Response:
     found = require_pipe(access, pipe_id)
     patch = {"settings": merge_patch(sections_of(found).settings, values_of(body))}
-    return success(access.request, settings_of(change(access, found, patch)))
+    return success(access.request, as_stored(settings_of(change(access, found, patch))))
 
 
 def settings_of(document: Document) -> Document:
@@ -219,4 +222,4 @@ def record(access: ServiceAccess, type_: str, document: Document) -> None:
 
 
 def answer(access: ServiceAccess, document: Document) -> Response:
-    return success(access.request, pipe_document(document, str(access.service_id)))
+    return success(access.request, pipe_document(document, access.service_id))

@@ -6,7 +6,8 @@ import base64
 import binascii
 from contextlib import suppress
 from datetime import timedelta
-from typing import Annotated, Any
+from typing import Annotated
+from uuid import UUID
 
 from fastapi import APIRouter, Response
 from sqlalchemy import select
@@ -46,10 +47,10 @@ def change_password(
     """All services of a warehouse share it."""
     warehouses, name = warehouses_of(access), access.service.warehouse_name
     overlap = timedelta(minutes=asked.old_valid_for_minutes)
-    result: dict[str, Any] = {}
+    result = answers.NewPassword()
     if asked.new_password_hash is None:
-        result["password"] = random_password()
-        warehouses.change_password(name, result["password"], overlap)
+        result.password = random_password()
+        warehouses.change_password(name, result.password, overlap)
     else:
         hashed, for_mysql = in_hex(asked.new_password_hash), asked.new_double_sha1_hash or ""
         warehouses.change_password_hash(name, hashed, overlap, for_mysql.lower())
@@ -71,11 +72,13 @@ def private_endpoint_config(
     access: Annotated[ServiceAccess, on_service(Permission.VIEW_PRIVATE_ENDPOINTS)],
 ) -> Response:
     """Both values are empty without private link."""
-    result = {"endpointServiceId": "", "privateDnsHostname": ""}
+    result = answers.ServiceEndpointConfig(endpoint_service_id="", private_dns_hostname="")
     with suppress(OperationError, OSError):
         found = access.plane.infrastructures.private_endpoint(access.service.infrastructure)
         hostname = f"{access.service.name}.{found.hostname}"
-        result = {"endpointServiceId": found.service, "privateDnsHostname": hostname}
+        result = answers.ServiceEndpointConfig(
+            endpoint_service_id=found.service, private_dns_hostname=hostname
+        )
     return success(access.request, result)
 
 
@@ -95,8 +98,10 @@ def add_private_endpoint(
         "service_update_private_endpoints", service_id=access.service_id, after={"added": entry}
     )
     infrastructure = access.service.infrastructure
-    place = {"cloudProvider": infrastructure.cloud_provider, "region": infrastructure.region_id}
-    return success(access.request, entry | place)
+    result = answers.AllowedEndpoint.from_record(
+        asked, cloud_provider=infrastructure.cloud_provider, region=infrastructure.region_id
+    )
+    return success(access.request, result)
 
 
 @router.get(QUERY_ENDPOINT)
@@ -123,7 +128,7 @@ def replace_query_endpoint(
         found = session.get(QueryEndpoint, access.service_id) or QueryEndpoint(
             service_id=access.service_id, organization_id=access.organization_id
         )
-        before = endpoint_document(found) if found.id else None
+        before = vars(endpoint_document(found)) if found.id else None
         found.roles = list(asked.roles)
         found.key_ids = [str(each) for each in asked.open_api_keys]
         found.allowed_origins = asked.allowed_origins or ""
@@ -135,7 +140,7 @@ def replace_query_endpoint(
                 "service_update_query_endpoints",
                 service_id=access.service_id,
                 before=before,
-                after=result,
+                after=vars(result),
             )
         )
     return success(access.request, result)
@@ -149,13 +154,13 @@ def refuse_unknown_keys(session: Session, access: ServiceAccess, asked: QueryEnd
         raise ApiError(Problem.BAD_REQUEST, f"openApiKeys: there are no keys {names}.")
 
 
-def endpoint_document(found: QueryEndpoint) -> dict[str, Any]:
-    return {
-        "id": str(found.id),
-        "openApiKeys": found.key_ids,
-        "roles": found.roles,
-        "allowedOrigins": found.allowed_origins,
-    }
+def endpoint_document(found: QueryEndpoint) -> answers.QueryEndpoint:
+    return answers.QueryEndpoint(
+        id=found.id,
+        open_api_keys=list(map(UUID, found.key_ids)),
+        roles=found.roles,
+        allowed_origins=found.allowed_origins,
+    )
 
 
 @router.delete(QUERY_ENDPOINT)

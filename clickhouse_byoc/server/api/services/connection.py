@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from contextlib import suppress
-from typing import Annotated, Any
+from typing import Annotated
 
 from fastapi import APIRouter, Response
 
@@ -42,31 +42,31 @@ def connection(access: Annotated[ServiceAccess, on_service(Permission.VIEW_SERVI
     endpoints = serving_state(service.document).endpoints
     routes = routes_to(service.name, endpoints, ingress, link_domain)
     migrations = (each.host for each in endpoints if each.name == "ingress-migrations")
-    result = {
-        "routes": list(map(route_document, routes)),
-        "migrationsHost": next(migrations, None),
-        "caCertificate": ingress.authority or None,
-        "caller": caller_document(access, routes[0]) if routes else None,
-    }
+    result = answers.Connection(
+        routes=list(map(route_document, routes)),
+        migrations_host=next(migrations, None),
+        ca_certificate=ingress.authority or None,
+        caller=caller_document(access, routes[0]) if routes else None,
+    )
     return success(access.request, result)
 
 
-def route_document(route: Route) -> dict[str, Any]:
-    return {
-        "reach": route.reach.value,
-        "host": route.host,
-        "ports": route.ports,
-        "sourceRanges": route.source_ranges,
-    }
+def route_document(route: Route) -> answers.Route:
+    return answers.Route(
+        reach=route.reach.value,
+        host=route.host,
+        ports=route.ports,
+        source_ranges=route.source_ranges,
+    )
 
 
-def caller_document(access: ServiceAccess, route: Route) -> dict[str, Any]:
+def caller_document(access: ServiceAccess, route: Route) -> answers.CallerAdmission:
     address = access.caller.address
     allowed = [each.source for each in shown_networks(access.service.spec.allowlist)]
     admission = admission_of(address, route, allowed)
-    return {
-        "address": str(ipv4_address(address) or address) if address else None,
-        "isComparable": admission.is_comparable,
-        "onAllowlist": admission.on_allowlist,
-        "inSourceRanges": admission.in_source_ranges,
-    }
+    return answers.CallerAdmission(
+        address=str(ipv4_address(address) or address) if address else None,
+        is_comparable=admission.is_comparable,
+        on_allowlist=admission.on_allowlist,
+        in_source_ranges=admission.in_source_ranges,
+    )

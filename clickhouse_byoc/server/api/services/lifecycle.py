@@ -131,9 +131,11 @@ def create_service(
     return success(access.request, created_document(infrastructure, created))
 
 
-def created_document(infrastructure: Infrastructure, created: CreatedService) -> Document:
+def created_document(
+    infrastructure: Infrastructure, created: CreatedService
+) -> answers.CreatedService:
     document = service_document(infrastructure, created.service, created.warehouse)
-    return {"service": document, "password": created.password}
+    return answers.CreatedService(service=document, password=created.password)
 
 
 def chosen_infrastructure(access: OrganizationAccess, asked: NewServiceBody) -> Infrastructure:

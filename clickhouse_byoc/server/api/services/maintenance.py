@@ -6,7 +6,6 @@ from typing import Annotated
 
 from fastapi import APIRouter, Response
 
-from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.operations.services.estimates import duration_of_new_replicas
 from clickhouse_byoc.server.api.access import ServiceAccess, on_service
 from clickhouse_byoc.server.api.answers import services as answers
@@ -34,7 +33,7 @@ def restart(access: Manager) -> Response:
     """Replaces every replica without downtime. Each request starts a new restart."""
     services_of(access).restart(access.service.name)
     access.record("service_restart", service_id=access.service_id)
-    return changed_answer(access, restart_duration(access))
+    return changed_answer(access, restart_duration(access).duration)
 
 
 @router.get(SERVICE + "/restart/estimate")
@@ -44,9 +43,9 @@ def estimate_restart(access: Viewer) -> Response:
     return success(access.request, restart_duration(access))
 
 
-def restart_duration(access: ServiceAccess) -> Document:
+def restart_duration(access: ServiceAccess) -> answers.DurationEstimate:
     duration = duration_of_new_replicas(access.service.spec, access.service.warehouse)
-    return {"duration": duration_document(duration)} if duration else {}
+    return answers.DurationEstimate(duration=duration_document(duration))
 
 
 @router.post(SERVICE + "/sleep")
@@ -65,4 +64,4 @@ def rotate_data_key(access: Manager) -> Response:
     require_primary(access, "Data keys belong")
     number = warehouses_of(access).rotate_key(access.service.warehouse_name)
     access.record("service_rotate_data_key", service_id=access.service_id, after={"number": number})
-    return success(access.request, {"number": number})
+    return success(access.request, DataKey(number=number))

@@ -3,21 +3,21 @@
 from __future__ import annotations
 
 from datetime import timedelta
-from typing import Annotated, Any
+from typing import Annotated
 
 from fastapi import APIRouter, Query, Response
 from pydantic import Field
 
 from clickhouse_byoc.operations.services.queries import service_queries
 from clickhouse_byoc.operations.services.query_runs import QueryRuns
-from clickhouse_byoc.operations.services.query_shapes import MAX_PERIOD, Order, QueryShape, RunOrder
+from clickhouse_byoc.operations.services.query_shapes import MAX_PERIOD, Order, RunOrder
 from clickhouse_byoc.operations.services.view import service_view
 from clickhouse_byoc.server.api.access import ServiceAccess, on_service
 from clickhouse_byoc.server.api.answers import everyday
 from clickhouse_byoc.server.api.answers import monitoring as answers
 from clickhouse_byoc.server.api.bodies import Body
 from clickhouse_byoc.server.api.describing import describe
-from clickhouse_byoc.server.api.responses import camel_fields, success
+from clickhouse_byoc.server.api.responses import success
 from clickhouse_byoc.server.identity.permissions import Permission
 
 MAX_MINUTES = int(MAX_PERIOD.total_seconds() // 60)
@@ -45,11 +45,7 @@ def queries(
     cluster = access.plane.clusters.cluster(access.service.infrastructure)
     view = service_view(access.service.document)
     found = service_queries(cluster, view, since=timedelta(minutes=minutes), order=sort, most=limit)
-    return success(access.request, [document(each) for each in found])
-
-
-def document(shape: QueryShape) -> dict[str, Any]:
-    return camel_fields(shape) | {"isSlower": shape.is_slower}
+    return success(access.request, [answers.QueryShape.from_record(each) for each in found])
 
 
 @router.get(QUERIES + "/running")
@@ -57,8 +53,11 @@ def document(shape: QueryShape) -> dict[str, Any]:
 def running(access: Reader) -> Response:
     """On all replicas. It does not wake the service."""
     found = runs_of(access).running()
-    queries = [camel_fields(each) for each in found.queries]
-    return success(access.request, {"queries": queries, "silentReplicas": found.silent_replicas})
+    queries = [everyday.RunningQuery.from_record(each) for each in found.queries]
+    return success(
+        access.request,
+        everyday.RunningQueries(queries=queries, silent_replicas=found.silent_replicas),
+    )
 
 
 @router.post(QUERIES + "/cancel")
@@ -83,7 +82,7 @@ def runs(
 ) -> Response:
     since = timedelta(minutes=minutes)
     found = runs_of(access).of_shape(shape, since=since, order=sort, most=limit)
-    return success(access.request, [camel_fields(each) for each in found])
+    return success(access.request, [everyday.QueryRun.from_record(each) for each in found])
 
 
 @router.get(QUERIES + "/run")
@@ -93,8 +92,8 @@ def run(access: Reader, query_id: str) -> Response:
     operations = runs_of(access)
     found = operations.with_id(query_id)
     plan = operations.explain(found)
-    explained = {"plan": plan.text, "planProblem": plan.problem}
-    return success(access.request, camel_fields(found) | explained)
+    explained = everyday.ExplainedRun.from_record(found, plan=plan.text, plan_problem=plan.problem)
+    return success(access.request, explained)
 
 
 def runs_of(access: ServiceAccess) -> QueryRuns:

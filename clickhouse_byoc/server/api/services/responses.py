@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from datetime import UTC, datetime
 from uuid import UUID
@@ -11,9 +10,9 @@ from starlette.requests import Request
 from starlette.responses import Response
 from starlette.types import Receive, Scope, Send
 
-from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.server.api.access import OrganizationAccess, ServiceAccess
-from clickhouse_byoc.server.api.responses import instant
+from clickhouse_byoc.server.api.answers.services import Duration, RescaledService
+from clickhouse_byoc.server.api.responses import instant, json_text
 from clickhouse_byoc.server.api.tag_filter import has_tags
 from clickhouse_byoc.server.clusters.cluster_state import ClusterState
 from clickhouse_byoc.server.clusters.clusters import KnownService
@@ -30,14 +29,14 @@ def service_answer(access: ServiceAccess) -> Response:
     return answer_with(access, access.service)
 
 
-def changed_answer(access: ServiceAccess, more: Document | None = None) -> Response:
-    """Looks the service up again after a change. `more` holds additional fields."""
+def changed_answer(access: ServiceAccess, duration: Duration | None = None) -> Response:
+    """Looks the service up again after a change. `duration` is that of a resize."""
     found = access.plane.clusters.service(access.organization_id, access.service_id)
-    return answer_with(access, found or access.service, more)
+    return answer_with(access, found or access.service, duration)
 
 
 def answer_with(
-    access: ServiceAccess, found: KnownService, more: Document | None = None
+    access: ServiceAccess, found: KnownService, duration: Duration | None = None
 ) -> Response:
     state = found.state
     cluster = access.plane.rendered.of(found.infrastructure, state)
@@ -45,7 +44,11 @@ def answer_with(
     service = cluster.by_id.get(access.service_id) or render_service(
         found.infrastructure, state, found.document
     )
-    text = json.dumps(service.document | more).encode() if more else service.text
+    text = (
+        json_text(RescaledService.from_record(service.answer, duration=duration))
+        if duration
+        else service.text
+    )
     return answer(access.request, [with_age(text, state)], [state])
 
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import Annotated, Any
+from typing import Annotated
 from uuid import UUID
 
 from fastapi import APIRouter, Response
@@ -91,5 +91,5 @@ def own(access: ServiceAccess) -> Select[SavedQuery]:
     )
 
 
-def document(row: SavedQuery) -> dict[str, Any]:
-    return {"id": row.id, "name": row.name, "sql": row.sql, "updatedAt": row.updated_at}
+def document(row: SavedQuery) -> answers.SavedQuery:
+    return answers.SavedQuery.from_record(row)

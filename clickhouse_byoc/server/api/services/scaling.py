@@ -57,7 +57,7 @@ def change_scaling(access: Scaler, asked: ScalingBody) -> Response:
     changed = services_of(access).rescale(before.name, asked.scaling())
     record_changes(access, changed)
     duration = duration_of_change(before.document, changed, before.warehouse)
-    return changed_answer(access, {"duration": duration_document(duration)} if duration else None)
+    return changed_answer(access, duration_document(duration))
 
 
 @router.post(SERVICE + "/replicaScaling/estimate")
@@ -67,7 +67,7 @@ def estimate_scaling(access: Viewer, asked: ScalingBody) -> Response:
     current = access.service.document
     wanted = apply_patch(current, scaling_patch(current, asked.scaling()))
     duration = duration_of_change(current, wanted, access.service.warehouse)
-    return success(access.request, {"duration": duration_document(duration) if duration else None})
+    return success(access.request, answers.DurationEstimate(duration=duration_document(duration)))
 
 
 @router.get(SERVICE + "/scalingSchedule")
@@ -84,7 +84,9 @@ def replace_schedule(access: Scaler, asked: ScheduleBody) -> Response:
     """An empty list removes the schedule."""
     if not asked.entries:
         remove(access)
-        return success(access.request, {"entries": [], "baseConfig": {}})
+        return success(
+            access.request, answers.Schedule(entries=[], base_config=answers.BaseScaling())
+        )
     base = base_sizes(access.service.spec, access.service.status)
     own = {
         "autoscaling_mode": base.mode,
@@ -131,12 +133,12 @@ def upgrade_window(access: Viewer) -> Response:
     return success(access.request, window_document(DAYS[window.weekday], window.start_hour))
 
 
-def window_document(day: str, start_hour: int) -> Document:
-    return {
-        "weekday": SUNDAY_FIRST.index(day),
-        "startHourUtc": start_hour,
-        "duration": WINDOW_HOURS[1] - WINDOW_HOURS[0],
-    }
+def window_document(day: str, start_hour: int) -> answers.UpgradeWindow:
+    return answers.UpgradeWindow(
+        weekday=SUNDAY_FIRST.index(day),
+        start_hour_utc=start_hour,
+        duration=WINDOW_HOURS[1] - WINDOW_HOURS[0],
+    )
 
 
 @router.put(SERVICE + "/upgradeWindow")

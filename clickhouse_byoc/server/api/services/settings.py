@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import Annotated, Any
+from typing import Annotated, Literal
 
 from fastapi import APIRouter, Response
 
@@ -29,28 +29,32 @@ Viewer = Annotated[ServiceAccess, on_service(Permission.VIEW_SERVICE)]
 def settings(access: Viewer) -> Response:
     """Those that differ from their defaults."""
     found = [
-        {"name": name, "value": api_value(value)} for name, value in own_settings(access).items()
+        answers.Setting(name=name, value=api_value(value))
+        for name, value in own_settings(access).items()
     ]
-    return success(access.request, {"settings": found})
+    return success(access.request, answers.SettingList(settings=found))
 
 
 @router.get(SETTINGS + "/schema")
 @describe("List available ClickHouse settings", answers.KnownSettings)
 def schema(access: Viewer) -> Response:
-    return success(access.request, {"settings": list(map(setting_schema, QUERY_SETTINGS))})
+    return success(
+        access.request, answers.KnownSettings(settings=list(map(setting_schema, QUERY_SETTINGS)))
+    )
 
 
-def setting_schema(setting: QuerySetting) -> dict[str, Any]:
+def setting_schema(setting: QuerySetting) -> answers.KnownSetting:
+    named: dict[type, Literal["boolean", "integer", "string"]]
     named = {bool: "boolean", int: "integer", str: "string"}
     texts = f" One of {', '.join(setting.choices)}." if setting.choices else ""
-    return {
-        "name": setting.name,
-        "type": named[type(setting.default)],
-        "description": setting.description + texts,
-        "enum": [0, 1] if isinstance(setting.default, bool) else None,
-        "warning": setting.warning or None,
-        "example": str(api_value(setting.default)),
-    }
+    return answers.KnownSetting(
+        name=setting.name,
+        type=named[type(setting.default)],
+        description=setting.description + texts,
+        enum=[0, 1] if isinstance(setting.default, bool) else None,
+        warning=setting.warning or None,
+        example=str(api_value(setting.default)),
+    )
 
 
 @router.patch(SETTINGS)
@@ -60,12 +64,14 @@ def change_settings(access: Manager, asked: SettingsBody) -> Response:
     values = checked_settings(asked.settings)
     change(access, dict(values))
     warnings = [
-        {"name": name, "message": known_setting(name).warning}
+        answers.SettingWarning(name=name, message=known_setting(name).warning)
         for name in values
         if known_setting(name).warning
     ]
     shown_values = {name: api_value(value) for name, value in values.items()}
-    return success(access.request, {"settings": shown_values, "warnings": warnings})
+    return success(
+        access.request, answers.ChangedSettings(settings=shown_values, warnings=warnings)
+    )
 
 
 @router.get(SETTINGS + "/{name}")
@@ -74,7 +80,9 @@ def setting(access: Viewer, name: str) -> Response:
     known_setting(name)
     if name not in own_settings(access):
         raise ApiError(Problem.NOT_FOUND, f"{name} is not set.")
-    return success(access.request, {"name": name, "value": api_value(own_settings(access)[name])})
+    return success(
+        access.request, answers.Setting(name=name, value=api_value(own_settings(access)[name]))
+    )
 
 
 @router.delete(SETTINGS + "/{name}")

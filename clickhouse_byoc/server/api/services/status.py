@@ -5,7 +5,6 @@ No request reaches the service, so none wakes it.
 
 from __future__ import annotations
 
-from dataclasses import asdict
 from datetime import timedelta
 from typing import Annotated
 
@@ -65,4 +64,6 @@ def events(access: Viewer, limit: Annotated[int, Query(ge=1, le=1000)] = 100) ->
         lambda: service_events(plane.clusters.cluster(service.infrastructure), service.spec),
         max_age=MAX_EVENTS_AGE,
     )
-    return success(access.request, [asdict(each) for each in found[:limit]])
+    return success(
+        access.request, [answers.ServiceEvent.from_record(each) for each in found[:limit]]
+    )

@@ -14,7 +14,7 @@ from clickhouse_byoc.server.api.access import ServiceAccess, on_service
 from clickhouse_byoc.server.api.answers import everyday as answers
 from clickhouse_byoc.server.api.bodies import Body
 from clickhouse_byoc.server.api.describing import describe
-from clickhouse_byoc.server.api.responses import camel_fields, success
+from clickhouse_byoc.server.api.responses import success
 from clickhouse_byoc.server.api.services.lifecycle import SERVICE
 from clickhouse_byoc.server.identity.permissions import Permission
 from clickhouse_byoc.warehouses.server.user_statements import UserAccess
@@ -37,7 +37,9 @@ class NewDatabaseUser(Body):
 @describe("List database users", list[answers.DatabaseUser], added=True)
 def users(access: Annotated[ServiceAccess, on_service(Permission.SQL_READ)]) -> Response:
     """Includes those made with SQL. It does not wake the service."""
-    return success(access.request, [camel_fields(each) for each in users_of(access).all()])
+    return success(
+        access.request, [answers.DatabaseUser.from_record(each) for each in users_of(access).all()]
+    )
 
 
 @router.post(USERS)
@@ -47,7 +49,7 @@ def create(access: Administrator, body: NewDatabaseUser) -> Response:
     user, password = users_of(access).create(body.name, body.access, body.databases)
     after = {"user": user.name, "access": user.access, "databases": list(user.databases)}
     access.record("database_user_create", service_id=access.service_id, after=after)
-    return success(access.request, camel_fields(user) | {"password": password})
+    return success(access.request, answers.UserWithPassword.from_record(user, password=password))
 
 
 @router.post(USERS + "/{database_user_id}/password")
@@ -57,7 +59,7 @@ def rotate_password(access: Administrator, database_user_id: UUID) -> Response:
     user, password = users_of(access).rotate_password(str(database_user_id))
     changed = {"user": user.name}
     access.record("database_user_reset_password", service_id=access.service_id, after=changed)
-    return success(access.request, camel_fields(user) | {"password": password})
+    return success(access.request, answers.UserWithPassword.from_record(user, password=password))
 
 
 @router.delete(USERS + "/{database_user_id}")

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import re
 from contextlib import suppress
-from typing import Annotated, Any
+from datetime import date
+from typing import Annotated
 
 from fastapi import APIRouter, Response
 from pydantic import Field, field_validator
@@ -84,14 +85,14 @@ def estimate_upgrade(access: Viewer, asked: VersionChange) -> Response:
     require_warehouse(access)
     warehouse, change = access.service.warehouse or {}, asked.patch()
     preview = preview_upgrade(warehouse, change, read_offer(warehouses_of(access).cluster), now())
-    result = {
-        "version": preview.version,
-        "direction": preview.direction.value,
-        "isListed": preview.is_listed,
-        "startsAt": preview.starts_at,
-        "duration": describe_upgrade_duration(warehouse, preview.version) or None,
-        "supportEndsOn": support_end(preview.version),
-    }
+    result = answers.UpgradeEstimate(
+        version=preview.version,
+        direction=preview.direction.value,
+        is_listed=preview.is_listed,
+        starts_at=preview.starts_at,
+        duration=describe_upgrade_duration(warehouse, preview.version) or None,
+        support_ends_on=support_end(preview.version),
+    )
     return success(access.request, result)
 
 
@@ -114,35 +115,35 @@ def pin_of(warehouse: Document) -> Document:
     return {"pinnedVersion": spec.version or None, "ignoresWindow": bool(spec.urgent_version)}
 
 
-def version_document(access: ServiceAccess, warehouse: Document) -> dict[str, Any]:
+def version_document(access: ServiceAccess, warehouse: Document) -> answers.Version:
     view = upgrade_view_among(warehouse, access.service.state.all(SERVICE_KIND))
     releases: tuple[Release, ...] = ()
     if access.service.state.is_current:
         with suppress(OperationError):
             releases = read_offer(warehouses_of(access).cluster).releases
-    return {
-        "version": None if view.version == UNKNOWN else view.version,
-        "pinnedVersion": requested_warehouse(warehouse).version or None,
-        "supportEndsOn": support_end(view.version),
-        "isObserved": view.heard,
-        "waitsBecause": view.waits or None,
-        "problem": view.problem or None,
-        "services": [
-            {
-                "name": each.shown_name,
-                "isThisService": each.name == access.service.name,
-                "isSettled": each.name not in view.rolling,
-            }
+    return answers.Version(
+        version=None if view.version == UNKNOWN else view.version,
+        pinned_version=requested_warehouse(warehouse).version or None,
+        support_ends_on=support_end(view.version),
+        is_observed=view.heard,
+        waits_because=view.waits or None,
+        problem=view.problem or None,
+        services=[
+            answers.ServiceInUpgrade(
+                name=each.shown_name,
+                is_this_service=each.name == access.service.name,
+                is_settled=each.name not in view.rolling,
+            )
             for each, _ in access.service.state.documents.services
             if each.warehouse == access.service.warehouse_name and not each.deleting
         ],
-        "releases": [
-            {"version": each.version, "releasedOn": each.released_at.date()}
+        releases=[
+            answers.Release(version=each.version, released_on=each.released_at.date())
             for each in sorted(releases, key=lambda each: version_key(each.version), reverse=True)
         ],
-    }
+    )
 
 
-def support_end(version: str) -> str | None:
+def support_end(version: str) -> date | None:
     end = clickhouse_end(version)
-    return end.day.isoformat() if end else None
+    return end.day if end else None

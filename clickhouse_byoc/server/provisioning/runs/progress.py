@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import Any
 
+from clickhouse_byoc.server.api.answers import infrastructures as answers
+from clickhouse_byoc.server.api.answers.base import as_stored
 from clickhouse_byoc.server.database.database import Database
 from clickhouse_byoc.server.database.tables.infrastructure import (
     Infrastructure,
@@ -24,24 +26,28 @@ STATUSES = {
 }
 
 
-def progress_of(database: Database, infrastructure: Infrastructure) -> dict[str, Any]:
+def progress_of(
+    database: Database, infrastructure: Infrastructure
+) -> answers.InfrastructureProgress:
     with database.read() as session:
         run = newest_run(session, infrastructure.id)
     if run is None:  # people maintain its stack
         is_ready = infrastructure.state == InfrastructureState.READY
-        return {
-            "id": infrastructure.id,
-            "status": Status.READY if is_ready else Status.IN_PROGRESS,
-            "updatedAt": infrastructure.updated_at,
-            "stages": [],
-        }
-    return {
-        "id": infrastructure.id,
-        "status": STATUSES[RunState(run.state)],
-        "updatedAt": run.finished_at or run.started_at or run.created_at,
-        "stages": stages_of(run),
-        "run": {"operation": run.operation, "startedAt": run.started_at, "error": run.error},
-    }
+        return answers.InfrastructureProgress(
+            id=infrastructure.id,
+            status=Status.READY if is_ready else Status.IN_PROGRESS,
+            updated_at=infrastructure.updated_at,
+            stages=[],
+        )
+    return answers.InfrastructureProgress(
+        id=infrastructure.id,
+        status=STATUSES[RunState(run.state)],
+        updated_at=run.finished_at or run.started_at or run.created_at,
+        stages=as_stored(stages_of(run)),
+        run=answers.Run(
+            operation=RunOperation(run.operation), started_at=run.started_at, error=run.error
+        ),
+    )
 
 
 def stages_of(run: Run) -> list[dict[str, Any]]:
