@@ -4,17 +4,13 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any, Protocol, TypeVar, cast
 
 from clickhouse_byoc.common.clouds import CloudPart, import_cloud
-from clickhouse_byoc.infra.access.values import Level, OperatorAccess, PhaseIdentities
-from clickhouse_byoc.infra.access.values import Step as AccessStep
+from clickhouse_byoc.infra.access.values import PhaseIdentities
 from clickhouse_byoc.infra.config.problem import Problem
 from clickhouse_byoc.infra.environment import Environment
 from clickhouse_byoc.infra.orphans.scan import Scan
 from clickhouse_byoc.infra.pending.plan import LookupResult, Pending
 from clickhouse_byoc.infra.preflight.account_check import AccountCheck, CheckResult
-from clickhouse_byoc.infra.site import Site
-from clickhouse_byoc.infra.stack_form import StackForm
 from clickhouse_byoc.infra.upgrade.step import Step
-from clickhouse_byoc.permissions.counts import Count
 
 Resource = Mapping[str, Any]
 """A resource in a stack's state."""
@@ -46,45 +42,11 @@ class CloudSupport(Protocol[Config]):
     def profile(self, config: Config) -> dict[str, Any] | None:
         """The profile that gives the program its permissions, and the role behind it."""
 
-    def operator_access(self, config: Config) -> OperatorAccess:
-        """The operator's roles and permissions in the account."""
-
-    def access_counts(self, config: Config) -> list[Count]:
-        """The size of the operator's permissions in each phase, and in all of them."""
-
     def phase_identities(self, config: Config) -> PhaseIdentities | None:
         """Returns None unless the deployment is applied with an identity from an onboarding."""
 
-    def permission_reader(self) -> str:
-        """A Python script that prints the permissions of the version in its working folder, as rows
-        for `access.versions`."""
-
-    def onboarding_template(self, config: Config, tool: str) -> dict[str, Any]:
-        """What the account's owner creates for the operator, for a tool other than Pulumi. Raises
-        InvalidRequestError if the cloud has no template for it."""
-
-    def access_steps(
-        self, config: Config, level: Level, environment: Environment
-    ) -> tuple[AccessStep, ...]:
-        """The steps that reduce or restore the operator's access."""
-
     def preflight(self, config: Config, environment: Environment) -> list[AccountCheck]:
         """Checks an account before a deployment is created in it."""
-
-    def stack_form(self) -> StackForm:
-        """How programs write stack files for this cloud."""
-
-    def onboarding_keys(self, site: Site, usual: Mapping[str, Any]) -> dict[str, Any]:
-        """The keys of a stack file for `onboarding_template`. `usual` are those that the operator
-        gives to every deployment."""
-
-    def claim_site(self, site: Site, environment: Environment) -> Site:
-        """Comes before any other use of the operator's credentials for a site, and adds what only
-        the onboarding knows. Raises NotOnboardedError."""
-
-    def configuration(self, site: Site, environment: Environment) -> dict[str, Any]:
-        """The configuration of a new deployment. It has what only the account knows, as far as the
-        account can be read."""
 
     def problems_before_up(self, config: Config, environment: Environment) -> list[CheckResult]:
         """The preflight checks for problems that would interrupt an `up`."""
@@ -114,11 +76,6 @@ class CloudSupport(Protocol[Config]):
         self, config: Config, environment: Environment, version: str
     ) -> tuple[Step, ...]:
         """The steps from the current Kubernetes version to the given one."""
-
-    def document_reader(
-        self, bucket: str, region: str, environment: Environment
-    ) -> Callable[[str], Iterable[Any]]:
-        """Returns a function that reads the JSON objects below a prefix."""
 
     def is_emulated(self, environment: Environment) -> bool:
         """Whether the cloud is emulated on this machine, where nodes pull no images."""

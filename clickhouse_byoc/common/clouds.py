@@ -31,6 +31,13 @@ class CloudPart(StrEnum):
     IN_CLUSTER = "clouds.{cloud}.cloud"
     CONFIG_CHECKS = "infra.config.{cloud}.checks"
     SUPPORT = "infra.{cloud}.support"
+    ACCESS_LISTING = "infra.{cloud}.access.listing"
+    ACCESS_STEPS = "infra.{cloud}.access.steps"
+    ACCESS_ROWS = "infra.{cloud}.access.rows"
+    STACK_FORM = "infra.{cloud}.stack_form"
+    OWNERSHIP = "infra.{cloud}.ownership"
+    NEW_SITE = "infra.{cloud}.preflight.site"
+    BUCKET_DOCUMENTS = "infra.{cloud}.bucket_documents"
     TRAITS = "operations.{cloud}.traits"
     WIZARD = "server.console.wizard.{cloud}.wizard"
     PLAN_TABLES = "operations.plans.{cloud}.tables"
@@ -38,8 +45,8 @@ class CloudPart(StrEnum):
 
     @property
     def clouds(self) -> tuple[Cloud, ...]:
-        needs_account = self in (self.WIZARD, self.PLAN_TABLES)
-        return PUBLIC_CLOUDS if needs_account else tuple(Cloud)
+        for_all = (self.IN_CLUSTER, self.CONFIG_CHECKS, self.SUPPORT, self.TRAITS, self.KUBE_TOKEN)
+        return tuple(Cloud) if self in for_all else PUBLIC_CLOUDS
 
 
 def import_cloud(cloud: str, part: CloudPart) -> Any:

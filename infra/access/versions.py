@@ -14,7 +14,7 @@ from clickhouse_byoc.common.folders import CODE
 from clickhouse_byoc.common.text_files import FileError, read_json
 from clickhouse_byoc.errors import InvalidRequestError
 from clickhouse_byoc.infra.access.values import Difference
-from clickhouse_byoc.infra.clouds import support_of
+from clickhouse_byoc.infra.accounts import access_rows_of
 from clickhouse_byoc.infra.config.stack import Cloud
 
 CURRENT = "current"
@@ -114,7 +114,7 @@ def unpack(revision: str, project: Path, folder: Path) -> None:
 def read_rows(folder: Path, cloud: Cloud) -> list[Row]:
     """Runs in a separate process, because Python cannot import two versions of one module."""
     done = subprocess.run(
-        [sys.executable, "-c", support_of(cloud).permission_reader()],
+        [sys.executable, "-c", access_rows_of(cloud).READER],
         capture_output=True,
         check=True,
         text=True,

@@ -1,11 +1,10 @@
 """Implements `CloudSupport` for AWS. Each function imports what it needs, so that commands that
 only read an account do not load the provider's SDK."""
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Iterable, Sequence
 from typing import Any
 
-from clickhouse_byoc.infra.access.values import Level, OperatorAccess, PhaseIdentities
-from clickhouse_byoc.infra.access.values import Step as AccessStep
+from clickhouse_byoc.infra.access.values import PhaseIdentities
 from clickhouse_byoc.infra.clouds import Program, Resource
 from clickhouse_byoc.infra.config.problem import Problem
 from clickhouse_byoc.infra.config.stack import AwsStackConfig
@@ -13,10 +12,7 @@ from clickhouse_byoc.infra.environment import Environment
 from clickhouse_byoc.infra.orphans.scan import Scan
 from clickhouse_byoc.infra.pending.plan import LookupResult, Pending
 from clickhouse_byoc.infra.preflight.account_check import AccountCheck, CheckResult
-from clickhouse_byoc.infra.site import Site
-from clickhouse_byoc.infra.stack_form import StackForm
 from clickhouse_byoc.infra.upgrade.step import Step
-from clickhouse_byoc.permissions.counts import Count
 
 
 def provider(config: AwsStackConfig) -> Any:
@@ -49,72 +45,16 @@ def profile(config: AwsStackConfig) -> dict[str, Any] | None:
     return profile(config)
 
 
-def operator_access(config: AwsStackConfig) -> OperatorAccess:
-    from clickhouse_byoc.infra.aws.access.listing import operator_access
-
-    return operator_access(config)
-
-
-def access_counts(config: AwsStackConfig) -> list[Count]:
-    from clickhouse_byoc.infra.aws.access.listing import access_counts
-
-    return access_counts(config)
-
-
 def phase_identities(config: AwsStackConfig) -> PhaseIdentities | None:
     from clickhouse_byoc.infra.aws.access.phases import phase_identities
 
     return phase_identities(config)
 
 
-def permission_reader() -> str:
-    from clickhouse_byoc.infra.aws.access.rows import READER
-
-    return READER
-
-
-def onboarding_template(config: AwsStackConfig, tool: str) -> dict[str, Any]:
-    from clickhouse_byoc.infra.aws.access.templates import onboarding_template
-
-    return onboarding_template(config, tool)
-
-
-def access_steps(
-    config: AwsStackConfig, level: Level, environment: Environment
-) -> tuple[AccessStep, ...]:
-    from clickhouse_byoc.infra.aws.access.steps import access_steps
-
-    return access_steps(config, level, environment)
-
-
 def preflight(config: AwsStackConfig, environment: Environment) -> list[AccountCheck]:
     from clickhouse_byoc.infra.aws.preflight.run import check_account
 
     return check_account(config, environment)
-
-
-def stack_form() -> StackForm:
-    from clickhouse_byoc.infra.aws.stack_form import FORM
-
-    return FORM
-
-
-def onboarding_keys(site: Site, usual: Mapping[str, Any]) -> dict[str, Any]:
-    from clickhouse_byoc.infra.aws.stack_form import onboarding_keys
-
-    return onboarding_keys(site, usual)
-
-
-def claim_site(site: Site, environment: Environment) -> Site:
-    from clickhouse_byoc.infra.aws.ownership import claim_site
-
-    return claim_site(site, environment)
-
-
-def configuration(site: Site, environment: Environment) -> dict[str, Any]:
-    from clickhouse_byoc.infra.aws.preflight.site import configuration
-
-    return configuration(site, environment)
 
 
 def problems_before_up(config: AwsStackConfig, environment: Environment) -> list[CheckResult]:
@@ -165,14 +105,6 @@ def upgrade_steps(
     from clickhouse_byoc.infra.aws.upgrade.running import upgrade_steps
 
     return upgrade_steps(config, environment, version)
-
-
-def document_reader(
-    bucket: str, region: str, environment: Environment
-) -> Callable[[str], Iterable[Any]]:
-    from clickhouse_byoc.infra.aws.bucket_documents import document_reader
-
-    return document_reader(bucket, region, environment)
 
 
 def is_emulated(environment: Environment) -> bool:

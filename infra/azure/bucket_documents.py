@@ -9,7 +9,9 @@ from clickhouse_byoc.clouds.azure.rest import STORAGE_VERSION, Api
 from clickhouse_byoc.infra.environment import Environment
 
 
-def document_reader(bucket: str, environment: Environment) -> Callable[[str], Iterator[Any]]:
+def document_reader(
+    bucket: str, region: str, environment: Environment
+) -> Callable[[str], Iterator[Any]]:
     api = Api(
         token=Credential(STORAGE_SCOPE, environment=environment),
         headers={"x-ms-version": STORAGE_VERSION},

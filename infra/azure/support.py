@@ -1,11 +1,10 @@
 """Implements `CloudSupport` for Azure. Each function imports what it needs, so that commands that
 only read a subscription do not load the provider's SDK."""
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Iterable, Sequence
 from typing import Any
 
-from clickhouse_byoc.infra.access.values import Level, OperatorAccess, PhaseIdentities
-from clickhouse_byoc.infra.access.values import Step as AccessStep
+from clickhouse_byoc.infra.access.values import PhaseIdentities
 from clickhouse_byoc.infra.clouds import Program, Resource
 from clickhouse_byoc.infra.config.azure.stack import AzureStackConfig
 from clickhouse_byoc.infra.config.problem import Problem
@@ -14,10 +13,7 @@ from clickhouse_byoc.infra.libraries import require_libraries
 from clickhouse_byoc.infra.orphans.scan import Scan
 from clickhouse_byoc.infra.pending.plan import LookupResult, Pending
 from clickhouse_byoc.infra.preflight.account_check import AccountCheck, CheckResult
-from clickhouse_byoc.infra.site import Site
-from clickhouse_byoc.infra.stack_form import StackForm
 from clickhouse_byoc.infra.upgrade.step import Step
-from clickhouse_byoc.permissions.counts import Count
 
 
 def provider(config: AzureStackConfig) -> Any:
@@ -51,42 +47,10 @@ def onboard(config: AzureStackConfig) -> None:
     onboard(config)
 
 
-def operator_access(config: AzureStackConfig) -> OperatorAccess:
-    from clickhouse_byoc.infra.azure.access.listing import operator_access
-
-    return operator_access(config)
-
-
-def access_counts(config: AzureStackConfig) -> list[Count]:
-    from clickhouse_byoc.infra.azure.access.listing import access_counts
-
-    return access_counts(config)
-
-
 def phase_identities(config: AzureStackConfig) -> PhaseIdentities | None:
     from clickhouse_byoc.infra.azure.access.phases import phase_identities
 
     return phase_identities(config)
-
-
-def permission_reader() -> str:
-    from clickhouse_byoc.infra.azure.access.rows import READER
-
-    return READER
-
-
-def onboarding_template(config: AzureStackConfig, tool: str) -> dict[str, Any]:
-    from clickhouse_byoc.infra.azure.access.listing import onboarding_template
-
-    return onboarding_template(config, tool)
-
-
-def access_steps(
-    config: AzureStackConfig, level: Level, environment: Environment
-) -> tuple[AccessStep, ...]:
-    from clickhouse_byoc.infra.azure.access.steps import access_steps
-
-    return access_steps(config, level, environment)
 
 
 def preflight(config: AzureStackConfig, environment: Environment) -> list[AccountCheck]:
@@ -94,12 +58,6 @@ def preflight(config: AzureStackConfig, environment: Environment) -> list[Accoun
     from clickhouse_byoc.infra.azure.subscription import subscription_of
 
     return run_subscription_checks(subscription_of(config, environment))
-
-
-def configuration(site: Site, environment: Environment) -> dict[str, Any]:
-    from clickhouse_byoc.infra.azure.preflight.site import configuration
-
-    return configuration(site, environment)
 
 
 def problems_before_up(config: AzureStackConfig, environment: Environment) -> list[CheckResult]:
@@ -148,33 +106,7 @@ def upgrade_steps(
     return upgrade_steps(subscription_of(config, environment), version)
 
 
-def document_reader(
-    bucket: str, region: str, environment: Environment
-) -> Callable[[str], Iterable[Any]]:
-    from clickhouse_byoc.infra.azure.bucket_documents import document_reader
-
-    return document_reader(bucket, environment)
-
-
 def is_emulated(environment: Environment) -> bool:
     from clickhouse_byoc.infra.azure.subscription import is_emulated
 
     return is_emulated(environment)
-
-
-def stack_form() -> StackForm:
-    from clickhouse_byoc.infra.azure.stack_form import FORM
-
-    return FORM
-
-
-def onboarding_keys(site: Site, usual: Mapping[str, Any]) -> dict[str, Any]:
-    from clickhouse_byoc.infra.azure.stack_form import onboarding_keys
-
-    return onboarding_keys(site, usual)
-
-
-def claim_site(site: Site, environment: Environment) -> Site:
-    from clickhouse_byoc.infra.azure.ownership import claim_site
-
-    return claim_site(site, environment)

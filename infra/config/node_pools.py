@@ -2,11 +2,11 @@
 
 from collections.abc import Callable, Iterator, Sequence
 from enum import StrEnum
-from typing import Annotated, Protocol
+from typing import TYPE_CHECKING, Annotated
 
-from pydantic import AfterValidator
+from pydantic import AfterValidator, Field
 
-from clickhouse_byoc.infra.config.section import Finding, pattern_validator, wrong
+from clickhouse_byoc.infra.config.section import Finding, Section, pattern_validator, wrong
 
 
 class PoolPurpose(StrEnum):
@@ -75,16 +75,34 @@ LabelValue = Annotated[
 ]
 
 
-class Pool(Protocol):
-    @property
-    def name(self) -> str: ...
+class Taint(Section):
+    """Each cloud narrows the key, because it reserves domains of its own."""
 
-    @property
-    def purpose(self) -> PoolPurpose: ...
+    key: str
+    value: LabelValue = Field(
+        "", description="Value of the taint, which a pod's toleration can match"
+    )
+    effect: TaintEffect = Field(
+        TaintEffect.NO_SCHEDULE, description="What happens to pods that do not tolerate the taint"
+    )
+
+
+class Pool(Section):
+    name: PoolName = Field(description="Name of the pool", examples=["workload"])
+    purpose: PoolPurpose = Field(
+        description="system (controller, monitoring, ingress) or workload (ClickHouse, Keeper)",
+        examples=["workload"],
+    )
+
+    if TYPE_CHECKING:  # each cloud declares these with its own limits
+        min_nodes: int
+        max_nodes: int
+        taints: tuple[Taint, ...]
 
     @property
     def takes_our_pods(self) -> bool:
         """Pods of the deployment only tolerate the deployment's own taint."""
+        return all(taint.effect is TaintEffect.PREFER_NO_SCHEDULE for taint in self.taints)
 
 
 def pool_findings(pools: Sequence[Pool]) -> Iterator[Finding]:
@@ -108,4 +126,35 @@ def pool_findings(pools: Sequence[Pool]) -> Iterator[Finding]:
         if name in names[:index]:
             yield Finding(
                 ("cluster", "nodePools", index, "name"), "is used twice", "Use a unique name"
+            )
+        yield from own_findings(pools[index], ("cluster", "nodePools", index))
+
+
+def own_findings(pool: Pool, path: tuple[str | int, ...]) -> Iterator[Finding]:
+    if pool.min_nodes > pool.max_nodes:
+        yield Finding(
+            (*path, "minNodes"),
+            f"is greater than maxNodes, {pool.max_nodes}",
+            f"Use {pool.max_nodes} or fewer",
+            also=((*path, "maxNodes"),),
+        )
+    taints = [(taint.key, taint.effect) for taint in pool.taints]
+    for position, taint in enumerate(taints):
+        if taint in taints[:position]:
+            yield Finding(
+                (*path, "taints", position), "is a duplicate", "List each key and effect once"
+            )
+
+
+def zone_findings(
+    used: Sequence[str] | None, zones: Sequence[str], path: tuple[str | int, ...]
+) -> Iterator[Finding]:
+    """`used` are the zones of a pool, and `zones` those of the network."""
+    for position, zone in enumerate(used or ()):
+        if zone not in zones:
+            yield Finding(
+                (*path, "zones", position),
+                "is not a zone of the network",
+                f"Use {', '.join(zones)}",
+                also=(("network", "zones"), ("region",)),
             )

@@ -1,8 +1,18 @@
 from typing import TYPE_CHECKING
 
-if TYPE_CHECKING:  # makes mypy compare the module with the interface
+if TYPE_CHECKING:  # makes mypy compare the modules with their interfaces
+    from clickhouse_byoc.infra import accounts
     from clickhouse_byoc.infra.clouds import CloudSupport
     from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
-    from clickhouse_byoc.infra.gcp import support
+    from clickhouse_byoc.infra.gcp import bucket_documents, ownership, stack_form, support
+    from clickhouse_byoc.infra.gcp.access import listing, rows, steps
+    from clickhouse_byoc.infra.gcp.preflight import site
 
     SUPPORT: CloudSupport[GcpStackConfig] = support
+    ACCESS_LISTING: accounts.AccessListing[GcpStackConfig] = listing
+    ACCESS_STEPS: accounts.AccessSteps[GcpStackConfig] = steps
+    ACCESS_ROWS: accounts.AccessRows = rows
+    STACK_FORM: accounts.StackForms = stack_form
+    OWNERSHIP: accounts.Ownership = ownership
+    NEW_SITE: accounts.NewSite = site
+    BUCKET_DOCUMENTS: accounts.BucketDocuments = bucket_documents

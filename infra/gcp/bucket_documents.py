@@ -8,7 +8,9 @@ from clickhouse_byoc.infra.environment import Environment
 from clickhouse_byoc.infra.gcp.google import google_in
 
 
-def document_reader(bucket: str, environment: Environment) -> Callable[[str], Iterator[Any]]:
+def document_reader(
+    bucket: str, region: str, environment: Environment
+) -> Callable[[str], Iterator[Any]]:
     google, objects = google_in(environment), f"b/{bucket}/o"
 
     def read(prefix: str, token: str | None = None) -> Iterator[Any]:

@@ -1,11 +1,10 @@
 """Implements `CloudSupport` for Google Cloud. Each function imports what it needs, so that commands
 that only read a project do not load the provider's SDK."""
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Iterable, Sequence
 from typing import Any
 
-from clickhouse_byoc.infra.access.values import Level, OperatorAccess, PhaseIdentities
-from clickhouse_byoc.infra.access.values import Step as AccessStep
+from clickhouse_byoc.infra.access.values import PhaseIdentities
 from clickhouse_byoc.infra.clouds import Program, Resource
 from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
 from clickhouse_byoc.infra.config.problem import Problem
@@ -14,10 +13,7 @@ from clickhouse_byoc.infra.libraries import require_libraries
 from clickhouse_byoc.infra.orphans.scan import Scan
 from clickhouse_byoc.infra.pending.plan import LookupResult, Pending
 from clickhouse_byoc.infra.preflight.account_check import AccountCheck, CheckResult
-from clickhouse_byoc.infra.site import Site
-from clickhouse_byoc.infra.stack_form import StackForm
 from clickhouse_byoc.infra.upgrade.step import Step
-from clickhouse_byoc.permissions.counts import Count
 
 
 def provider(config: GcpStackConfig) -> Any:
@@ -51,72 +47,16 @@ def profile(config: GcpStackConfig) -> dict[str, Any] | None:
     return None
 
 
-def operator_access(config: GcpStackConfig) -> OperatorAccess:
-    from clickhouse_byoc.infra.gcp.access.listing import operator_access
-
-    return operator_access(config)
-
-
-def access_counts(config: GcpStackConfig) -> list[Count]:
-    from clickhouse_byoc.infra.gcp.access.listing import access_counts
-
-    return access_counts(config)
-
-
 def phase_identities(config: GcpStackConfig) -> PhaseIdentities | None:
     from clickhouse_byoc.infra.gcp.access.phases import phase_identities
 
     return phase_identities(config)
 
 
-def permission_reader() -> str:
-    from clickhouse_byoc.infra.gcp.access.rows import READER
-
-    return READER
-
-
-def onboarding_template(config: GcpStackConfig, tool: str) -> dict[str, Any]:
-    from clickhouse_byoc.infra.gcp.access.listing import onboarding_template
-
-    return onboarding_template(config, tool)
-
-
-def access_steps(
-    config: GcpStackConfig, level: Level, environment: Environment
-) -> tuple[AccessStep, ...]:
-    from clickhouse_byoc.infra.gcp.access.steps import access_steps
-
-    return access_steps(config, level, environment)
-
-
 def preflight(config: GcpStackConfig, environment: Environment) -> list[AccountCheck]:
     from clickhouse_byoc.infra.gcp.preflight.run import run_project_checks
 
     return run_project_checks(config, environment)
-
-
-def stack_form() -> StackForm:
-    from clickhouse_byoc.infra.gcp.stack_form import FORM
-
-    return FORM
-
-
-def onboarding_keys(site: Site, usual: Mapping[str, Any]) -> dict[str, Any]:
-    from clickhouse_byoc.infra.gcp.stack_form import onboarding_keys
-
-    return onboarding_keys(site, usual)
-
-
-def claim_site(site: Site, environment: Environment) -> Site:
-    from clickhouse_byoc.infra.gcp.ownership import claim_site
-
-    return claim_site(site, environment)
-
-
-def configuration(site: Site, environment: Environment) -> dict[str, Any]:
-    from clickhouse_byoc.infra.gcp.preflight.site import configuration
-
-    return configuration(site, environment)
 
 
 def problems_before_up(config: GcpStackConfig, environment: Environment) -> list[CheckResult]:
@@ -188,14 +128,6 @@ def upgrade_steps(
         "GKE upgrades the cluster itself, with the versions of its release channel. Choose when"
         " with byoc:cluster.releaseChannel, maintenanceWindow and maintenanceExclusions."
     )
-
-
-def document_reader(
-    bucket: str, region: str, environment: Environment
-) -> Callable[[str], Iterable[Any]]:
-    from clickhouse_byoc.infra.gcp.bucket_documents import document_reader
-
-    return document_reader(bucket, environment)
 
 
 def is_emulated(environment: Environment) -> bool:

@@ -1,9 +1,10 @@
 """Implements `CloudSupport` for a cluster that exists already. It has no account."""
 
 from collections.abc import Iterable, Sequence
-from typing import Any, NoReturn
+from typing import Any
 
-from clickhouse_byoc.errors import InvalidRequestError, OperationError
+from clickhouse_byoc.errors import OperationError
+from clickhouse_byoc.infra.accounts import need_cloud
 from clickhouse_byoc.infra.clouds import Program, Resource
 from clickhouse_byoc.infra.config.kubernetes.stack import KubernetesStackConfig
 from clickhouse_byoc.infra.config.problem import Problem
@@ -13,16 +14,7 @@ from clickhouse_byoc.infra.orphans.scan import Scan, Unknown
 from clickhouse_byoc.infra.pending.plan import LookupResult, Pending
 from clickhouse_byoc.infra.preflight.account_check import AccountCheck, CheckResult
 
-
-def need_cloud(*_: Any, **__: Any) -> NoReturn:
-    raise InvalidRequestError(
-        "This needs a deployment on AWS, Google Cloud or Azure, not one in an existing cluster."
-    )
-
-
-onboard = operator_access = access_counts = permission_reader = onboarding_template = need_cloud
-access_steps = stack_form = onboarding_keys = claim_site = configuration = need_cloud
-rights_for_leftovers = upgrade_steps = document_reader = need_cloud
+onboard = rights_for_leftovers = upgrade_steps = need_cloud
 
 
 def provider(config: KubernetesStackConfig) -> Any:

@@ -5,6 +5,7 @@ from typing import Any
 
 from clickhouse_byoc.common.clouds import PUBLIC_CLOUDS
 from clickhouse_byoc.errors import InvalidRequestError
+from clickhouse_byoc.infra.accounts import new_site_of
 from clickhouse_byoc.infra.clouds import support_of
 from clickhouse_byoc.infra.config import parse
 from clickhouse_byoc.infra.config.stack import Cloud
@@ -44,6 +45,6 @@ def configuration_of_site(site: Site, environment: Environment) -> dict[str, Any
             f"Use one of {', '.join(PUBLIC_CLOUDS)}.",
         )
     with explain_errors():
-        document = support_of(Cloud(site.cloud)).configuration(site, environment)
+        document = new_site_of(Cloud(site.cloud)).configuration(site, environment)
         parse(document)
     return document

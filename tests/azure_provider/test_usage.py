@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 
 from clickhouse_byoc.clouds.azure.rest import AzureCallError
-from clickhouse_byoc.infra.clouds import support_of
+from clickhouse_byoc.infra.accounts import bucket_documents_of
 from tests.local.azure.storage import OWNER, storage
 
 BUCKET = "operator.usage"
@@ -14,7 +14,7 @@ BUCKET = "operator.usage"
 def test_the_records_below_a_prefix_are_read(tmp_path: Path) -> None:
     def read(client: str) -> list[object]:
         environment = there.pod_environment(client) | {"ARM_USE_CLI": "false"}
-        return list(support_of("azure").document_reader(BUCKET, "", environment)("acme/"))
+        return list(bucket_documents_of("azure").document_reader(BUCKET, "", environment)("acme/"))
 
     with storage(tmp_path) as there, there.http() as http:
         there.gate.create(BUCKET)

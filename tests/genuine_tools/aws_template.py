@@ -9,7 +9,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
 
-from clickhouse_byoc.infra.aws.access.templates import onboarding_template
+from clickhouse_byoc.infra.aws.access.listing import onboarding_template
 from clickhouse_byoc.infra.config import parse
 from tests.genuine_tools.aws_proxy import AwsProxy
 from tests.genuine_tools.packages import package, provider_binary

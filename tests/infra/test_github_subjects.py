@@ -11,7 +11,7 @@ from typer.testing import CliRunner
 
 from clickhouse_byoc.cli import config as config_commands
 from clickhouse_byoc.cli.access import commands as access_commands
-from clickhouse_byoc.infra.clouds import support_of
+from clickhouse_byoc.infra.accounts import access_listing_of, stack_form_of
 from clickhouse_byoc.infra.config import ConfigError, parse
 from clickhouse_byoc.infra.config.pipelines import pipeline_notes
 from tests.infra.fixed import aws_cases, azure_cases, gcp_cases
@@ -28,7 +28,9 @@ def onboarding(cloud: str, **keys: Any) -> dict[str, Any]:
 
 
 def template(cloud: str, tool: str, **keys: Any) -> str:
-    return json.dumps(support_of(cloud).onboarding_template(parse(onboarding(cloud, **keys)), tool))
+    return json.dumps(
+        access_listing_of(cloud).onboarding_template(parse(onboarding(cloud, **keys)), tool)
+    )
 
 
 @on_each_cloud
@@ -36,7 +38,7 @@ def template(cloud: str, tool: str, **keys: Any) -> str:
     ("keys", "prefix"), [(IDS, "repo:acme@4711/infra@1234567890"), ({}, "repo:acme/infra")]
 )
 def test_only_the_form_that_the_repository_uses_is_trusted(cloud, keys, prefix) -> None:
-    for tool in support_of(cloud).stack_form().tools:
+    for tool in stack_form_of(cloud).FORM.tools:
         trusted = set(re.findall(r"repo:[\w@/:*]+", template(cloud, tool, **keys)))
         assert trusted == {f"{prefix}:{job}" for job in JOBS}
 

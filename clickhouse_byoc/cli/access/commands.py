@@ -49,11 +49,11 @@ def show(
 @app.command()
 def count(stack: StackFileOption = None) -> None:
     """Count the operator's actions and conditions; on AWS, next to those of other vendors."""
-    from clickhouse_byoc.infra.clouds import support_of
+    from clickhouse_byoc.infra.accounts import access_listing_of
 
     _, config = read_stack(stack)
     with usage_errors():
-        rows = support_of(config.cloud).access_counts(config)
+        rows = access_listing_of(config.cloud).access_counts(config)
     typer.echo(f"The operator's access to {config.name} on {config.cloud}:", err=True)
     width = max(44, *(len(row.whose) for row in rows))
     typer.echo(f"{'role':{width}} actions  with *  statements  conditioned")
@@ -105,12 +105,12 @@ def render(
     stack: StackFileOption = None,
 ) -> None:
     """Print the onboarding resources of a stack for another tool."""
-    from clickhouse_byoc.infra.clouds import support_of
+    from clickhouse_byoc.infra.accounts import access_listing_of
     from clickhouse_byoc.infra.config.pipelines import pipeline_notes
 
     _, config = read_stack(stack)
     with usage_errors():
-        made = support_of(config.cloud).onboarding_template(config, form)
+        made = access_listing_of(config.cloud).onboarding_template(config, form)
     typer.echo(json.dumps(made, indent=2))
     for note in pipeline_notes(config):
         typer.echo(note, err=True)

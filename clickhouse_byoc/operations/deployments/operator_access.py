@@ -14,7 +14,7 @@ from clickhouse_byoc.infra.access.values import (
     Role,
     Step,
 )
-from clickhouse_byoc.infra.clouds import support_of
+from clickhouse_byoc.infra.accounts import access_listing_of, access_steps_of
 from clickhouse_byoc.infra.config.valid import load_valid
 from clickhouse_byoc.infra.environment import Environment
 
@@ -35,13 +35,13 @@ __all__ = [
 def show(file: Path) -> OperatorAccess:
     """Raises InvalidRequestError if the stack file gives no operator access."""
     config = load_valid(file)
-    return support_of(config.cloud).operator_access(config)
+    return access_listing_of(config.cloud).operator_access(config)
 
 
 def onboarding_template(file: Path, tool: str) -> dict[str, Any]:
     """Returns the CloudFormation or Terraform template that gives the operator access."""
     config = load_valid(file)
-    return support_of(config.cloud).onboarding_template(config, tool)
+    return access_listing_of(config.cloud).onboarding_template(config, tool)
 
 
 def compare(before: str, after: str = "current", cloud: str | None = None) -> Difference:
@@ -60,4 +60,4 @@ def change(file: Path, level: Level, environment: Environment) -> tuple[Step, ..
     account.
     """
     config = load_valid(file)
-    return support_of(config.cloud).access_steps(config, level, environment)
+    return access_steps_of(config.cloud).access_steps(config, level, environment)

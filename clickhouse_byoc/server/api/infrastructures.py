@@ -12,7 +12,7 @@ from pydantic.alias_generators import to_camel
 
 from clickhouse_byoc.common.clouds import Cloud
 from clickhouse_byoc.contract.objects import service_from
-from clickhouse_byoc.infra.clouds import support_of
+from clickhouse_byoc.infra.accounts import stack_form_of
 from clickhouse_byoc.operations.cluster import SERVICE
 from clickhouse_byoc.operations.deployments.preflight import Check, Preflight
 from clickhouse_byoc.server.api.access import OrganizationAccess, on_organization
@@ -161,7 +161,7 @@ def template(access: Manager, body: Onboarding) -> Response:
 @describe("List regions", list[answers.Region], added=True)
 def regions(access: Viewer, provider: Cloud) -> Response:
     """Those in which an infrastructure can be created."""
-    found = support_of(provider).stack_form().regions
+    found = stack_form_of(provider).FORM.regions
     result = [
         answers.Region(region_id=region, availability_zone_suffixes=list(letters))
         for region, letters in found.items()

@@ -30,7 +30,7 @@ def pipe_document(document: ReadOnlyDocument, service_id: UUID) -> answers.Pipe:
     if isinstance(pipe.source, KafkaSource):
         source["kafka"] = source["kafka"] | {"consumerGroup": pipe.source.group_of(pipe.uid)}
     return answers.Pipe(
-        id=UUID(pipe.uid),
+        id=as_stored(pipe.uid),
         service_id=service_id,
         name=pipe.shown_name,
         object_name=pipe.name,

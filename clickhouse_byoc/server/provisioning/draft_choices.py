@@ -12,7 +12,7 @@ from pydantic import Field
 
 from clickhouse_byoc.common.clouds import Cloud
 from clickhouse_byoc.errors import InvalidRequestError
-from clickhouse_byoc.infra.clouds import support_of
+from clickhouse_byoc.infra.accounts import new_site_of, stack_form_of
 from clickhouse_byoc.infra.config import ConfigError, parse
 from clickhouse_byoc.server.api.bodies import Body
 from clickhouse_byoc.server.provisioning.clouds import CLOUD_FIELDS, GUID
@@ -105,7 +105,7 @@ def problems_of(choices: Choices, settings: Provisioning) -> dict[str, str]:
     found = {name: REQUIRED for name, value in required.items() if not value}
     if (client_id := choices.service_principal_client_id) and not GUID.fullmatch(client_id):
         found["servicePrincipalClientId"] = "is not a client ID. Copy the template's output."
-    regions = support_of(choices.cloud_provider).stack_form().regions
+    regions = stack_form_of(choices.cloud_provider).FORM.regions
     if choices.region_id and choices.region_id not in regions:
         found["regionId"] = f"{choices.region_id!r} is not in the list of regions."
     elif choices.region_id and choices.account_id:
@@ -129,11 +129,10 @@ def invalid_values(
         tenant=asked.tenant,
         tags=asked.tags,
     )
-    support = support_of(request.cloud)
     try:
-        parse(support.configuration(request.site(settings), {}))
+        parse(new_site_of(request.cloud).configuration(request.site(settings), {}))
         if asked.vpc and asked.private_subnets:
-            support.stack_form().check_ids(asked.site(settings))
+            stack_form_of(request.cloud).FORM.check_ids(asked.site(settings))
     except InvalidRequestError as error:
         name, _, text = error.problem.partition(": ")
         yield name, f"{text} {error.remedy}".strip()

@@ -20,7 +20,7 @@ from clickhouse_byoc.errors import (
     NotFoundError,
     OperationError,
 )
-from clickhouse_byoc.infra.clouds import support_of
+from clickhouse_byoc.infra.accounts import stack_form_of
 from clickhouse_byoc.infra.site import NotOnboardedError
 from clickhouse_byoc.infra.stack_facts import StackFacts, stack_facts
 from clickhouse_byoc.operations.deployments.deployment import stack_file
@@ -220,7 +220,7 @@ class Infrastructures:
         domain = self.facts(infrastructure).private_link_domain
         if domain is None:
             raise NotFoundError("Private link is not enabled on this infrastructure.")
-        form = support_of(infrastructure.cloud_provider).stack_form()
+        form = stack_form_of(infrastructure.cloud_provider).FORM
         found = self.projects.output(infrastructure, form.private_link)
         if not found:
             raise NotFoundError("Private link is not ready yet.")
@@ -228,7 +228,7 @@ class Infrastructures:
 
     def refuse_second(self, request: NewInfrastructure) -> None:
         same = self._in_account(request)
-        if support_of(request.cloud).stack_form().one_for_each_region:
+        if stack_form_of(request.cloud).FORM.one_for_each_region:
             same = same.where(Infrastructure.region_id == request.region)
         with self.database.read() as session:
             if (first := session.scalar(same)) is not None:
@@ -275,7 +275,7 @@ def change_stack_file(
     if changes == Changes():
         return {}
     refuse_maintained(found)
-    form = support_of(found.cloud_provider).stack_form()
+    form = stack_form_of(found.cloud_provider).FORM
     check_switches(changes, facts_of(found.stack_file))
     text = changed_stack_file(found.stack_file, changes, dict(defaults), form)
     if text == found.stack_file:

@@ -10,7 +10,7 @@ from typing import Any
 from uuid import UUID
 
 from clickhouse_byoc.errors import InvalidRequestError
-from clickhouse_byoc.infra.clouds import support_of
+from clickhouse_byoc.infra.accounts import ownership_of, stack_form_of
 from clickhouse_byoc.infra.config.clouds import AnyConfig
 from clickhouse_byoc.infra.preflight.account_check import AccountCheck, CheckResult, Group, Outcome
 from clickhouse_byoc.infra.site import NewVpc, NotOnboardedError, OwnVpc, Site
@@ -73,7 +73,7 @@ class NewInfrastructure:
 
     @property
     def zones(self) -> tuple[str, ...]:
-        return support_of(self.cloud).stack_form().zones(self.region, self.zone_letters)
+        return stack_form_of(self.cloud).FORM.zones(self.region, self.zone_letters)
 
     def site(self, settings: Provisioning) -> Site:
         access = settings.defaults_of(self.cloud).get("access") or {}
@@ -119,7 +119,7 @@ class NewInfrastructure:
 def planned_stack_file(request: NewInfrastructure, projects: Projects) -> str:
     """Reads zones and subnets from the account. Raises InvalidRequestError."""
     settings, environment = projects.settings.provisioning, projects.new_environment()
-    site = support_of(request.cloud).claim_site(request.site(settings), environment)
+    site = ownership_of(request.cloud).claim_site(request.site(settings), environment)
     found = configuration(site, environment)
     if request.vpc and request.zones and set(found["network"]["zones"]) != set(request.zones):
         raise InvalidRequestError(
@@ -127,7 +127,7 @@ def planned_stack_file(request: NewInfrastructure, projects: Projects) -> str:
             f" not in {', '.join(request.zones)}."
         )
     return new_stack_file(
-        found, default_keys(request.cloud, settings), support_of(request.cloud).stack_form()
+        found, default_keys(request.cloud, settings), stack_form_of(request.cloud).FORM
     )
 
 
@@ -141,7 +141,7 @@ def onboarding_template(
 ) -> Any:
     """The roles that the account's owner creates first. Nothing is read from the account.
     `existing` is the organization's deployment in that account and region."""
-    form = support_of(request.cloud).stack_form()
+    form = stack_form_of(request.cloud).FORM
     if tool not in (tools := (*form.tools, OWN_TOOL)):
         raise InvalidRequestError(f"tool: {tool!r} is not one of {', '.join(tools)}.")
     if problem := onboarding_problem(request.cloud, settings):
@@ -151,7 +151,7 @@ def onboarding_template(
     site = request.site(settings)
     if existing is not None:
         site = form.with_existing_access(site, existing)
-    keys = support_of(request.cloud).onboarding_keys(site, defaults)
+    keys = stack_form_of(request.cloud).onboarding_keys(site, defaults)
     if tool == OWN_TOOL:
         shown = (name for name in keys if name in (*ACCESS_KEYS, form.account))
         stack = {"config": {f"{NAMESPACE}{name}": keys[name] for name in shown}}

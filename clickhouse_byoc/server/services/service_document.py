@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from uuid import UUID
 
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.model import Service
@@ -18,6 +17,7 @@ from clickhouse_byoc.operations.services.view import service_view
 from clickhouse_byoc.operations.warehouses.bucket_role import server_role
 from clickhouse_byoc.operations.warehouses.role_request import Place
 from clickhouse_byoc.server.api.answers import services as answers
+from clickhouse_byoc.server.api.answers.base import as_stored
 from clickhouse_byoc.server.database.tables.infrastructure import Infrastructure
 from clickhouse_byoc.server.services.progress_document import progress_document, restore_document
 from clickhouse_byoc.server.services.scaling_document import (
@@ -53,7 +53,7 @@ def service_document(
     base = base_sizes(spec, status)
     has_range = base.mode == HORIZONTAL
     return answers.Service(
-        id=UUID(spec.uid),
+        id=as_stored(spec.uid),
         name=spec.shown_name,
         object_name=spec.name,
         warehouse_name=spec.warehouse,
@@ -70,7 +70,7 @@ def service_document(
         is_primary=spec.is_primary,
         has_secondaries=spec.is_primary and has_several_services(warehouse),
         is_readonly=spec.read_only,
-        data_warehouse_id=UUID(shared.uid) if shared.uid else None,
+        data_warehouse_id=as_stored(shared.uid or None),
         keeps_data=shared.retention is Retention.RETAIN,
         iam_role=server_role(infrastructure.cloud_provider, place, shared),
         release_channel=shared.channel.value,

@@ -20,7 +20,7 @@ from sqlalchemy.orm import Session
 
 from clickhouse_byoc.costs.prices import Prices, Rates
 from clickhouse_byoc.errors import OperationError
-from clickhouse_byoc.infra.clouds import support_of
+from clickhouse_byoc.infra.accounts import bucket_documents_of
 from clickhouse_byoc.server.clusters.clusters import WITH_CLUSTER, Clusters
 from clickhouse_byoc.server.database.database import Database
 from clickhouse_byoc.server.database.tables.base import now
@@ -139,7 +139,9 @@ class UsageCollector:
         place = "/".join(
             (infrastructure.account_id, infrastructure.deployment, infrastructure.region_id)
         )
-        read = support_of(cloud).document_reader(records.bucket, records.region, self.environment())
+        read = bucket_documents_of(cloud).document_reader(
+            records.bucket, records.region, self.environment()
+        )
         return list(recorded_hours(read, f"{records.prefix}{place}", first, end))
 
 

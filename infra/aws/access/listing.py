@@ -1,12 +1,16 @@
 """The operator's roles and permissions in the account, in plain values."""
 
+from collections.abc import Callable, Mapping
 from typing import Any
 
+from clickhouse_byoc.errors import InvalidRequestError
 from clickhouse_byoc.infra.access.values import OperatorAccess, Permission, Role
 from clickhouse_byoc.infra.aws.access.onboarding_settings import plan_access
 from clickhouse_byoc.infra.config.stack import AwsStackConfig
+from clickhouse_byoc.permissions.aws.onboarding.cloudformation import cloudformation
 from clickhouse_byoc.permissions.aws.onboarding.counts import PUBLIC, counts
 from clickhouse_byoc.permissions.aws.onboarding.plan import AccessPlan
+from clickhouse_byoc.permissions.aws.onboarding.terraform import terraform
 from clickhouse_byoc.permissions.aws.rows import Condition, Grant
 from clickhouse_byoc.permissions.counts import Count
 from clickhouse_byoc.permissions.phases import Phase
@@ -54,3 +58,15 @@ def policies(plan: AccessPlan) -> dict[str, Any]:
 def access_counts(config: AwsStackConfig) -> list[Count]:
     """Ends with the figures that other vendors publish."""
     return [*counts(plan_access(config)[0]), *PUBLIC]
+
+
+TOOLS: Mapping[str, Callable[[AccessPlan], dict[str, Any]]] = {
+    "cloudformation": cloudformation,
+    "terraform": terraform,
+}
+
+
+def onboarding_template(config: AwsStackConfig, tool: str) -> dict[str, Any]:
+    if tool not in TOOLS:
+        raise InvalidRequestError(f"{tool!r} is not one of {', '.join(TOOLS)}")
+    return TOOLS[tool](plan_access(config)[0])

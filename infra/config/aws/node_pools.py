@@ -8,10 +8,17 @@ from typing import TYPE_CHECKING, Annotated
 from pydantic import AfterValidator, Field
 
 from clickhouse_byoc.infra.config.node_pools import Architecture as Architecture
-from clickhouse_byoc.infra.config.node_pools import LabelValue, PoolName, own_name, pool_findings
+from clickhouse_byoc.infra.config.node_pools import (
+    LabelValue,
+    Pool,
+    Taint,
+    own_name,
+    pool_findings,
+    zone_findings,
+)
 from clickhouse_byoc.infra.config.node_pools import PoolPurpose as PoolPurpose
 from clickhouse_byoc.infra.config.node_pools import TaintEffect as TaintEffect
-from clickhouse_byoc.infra.config.section import AnyCase, Finding, Section, wrong
+from clickhouse_byoc.infra.config.section import AnyCase, Finding, wrong
 
 if TYPE_CHECKING:
     from clickhouse_byoc.infra.config.stack import AwsStackConfig
@@ -61,24 +68,13 @@ def _taint_key(value: str) -> str:
     return value
 
 
-class TaintConfig(Section):
+class TaintConfig(Taint):
     key: Annotated[LabelName, AfterValidator(_taint_key)] = Field(
         description="Key of the taint", examples=["example.com/dedicated"]
     )
-    value: LabelValue = Field(
-        "", description="Value of the taint, which a pod's toleration can match"
-    )
-    effect: TaintEffect = Field(
-        TaintEffect.NO_SCHEDULE, description="What happens to pods that do not tolerate the taint"
-    )
 
 
-class NodePoolConfig(Section):
-    name: PoolName = Field(description="Name of the pool", examples=["workload"])
-    purpose: PoolPurpose = Field(
-        description="system (controller, monitoring, ingress) or workload (ClickHouse, Keeper)",
-        examples=["workload"],
-    )
+class NodePoolConfig(Pool):
     instance_types: tuple[InstanceType, ...] = Field(
         min_length=1,
         max_length=20,
@@ -120,12 +116,6 @@ class NodePoolConfig(Section):
     def architecture(self) -> Architecture:
         return architecture(self.instance_types[0])
 
-    @property
-    def takes_our_pods(self) -> bool:
-        """Pods of the deployment only tolerate the deployment's own taint."""
-        soft = TaintEffect.PREFER_NO_SCHEDULE
-        return all(taint.effect is soft for taint in self.taints)
-
 
 DEFAULT_POOLS = (
     NodePoolConfig.model_construct(
@@ -149,14 +139,10 @@ def check_pools(config: "AwsStackConfig") -> Iterator[Finding]:
 
 
 def _check_nodes(pool: NodePoolConfig, path: tuple[str | int, ...]) -> Iterator[Finding]:
-    if pool.min_nodes > pool.max_nodes:
-        yield Finding(
-            (*path, "minNodes"),
-            f"is greater than maxNodes, {pool.max_nodes}",
-            f"Use {pool.max_nodes} or fewer",
-            also=((*path, "maxNodes"),),
-        )
-    elif not pool.min_nodes <= pool.wanted_nodes <= pool.max_nodes:
+    if (
+        pool.min_nodes <= pool.max_nodes
+        and not pool.min_nodes <= pool.wanted_nodes <= pool.max_nodes
+    ):
         yield Finding(
             (*path, "desiredNodes"),
             "is not between minNodes and maxNodes",
@@ -176,17 +162,4 @@ def _check_pool(
                 f" pool is {pool.architecture.value}",
                 f"Use only {pool.architecture.value} types, or a separate pool",
             )
-    for position, zone in enumerate(pool.zones or ()):
-        if zone not in config.network.zones:
-            yield Finding(
-                (*path, "zones", position),
-                "is not a zone of the network",
-                f"Use {', '.join(config.network.zones)}",
-                also=(("network", "zones"), ("region",)),
-            )
-    taints = [(taint.key, taint.effect) for taint in pool.taints]
-    for position, taint in enumerate(taints):
-        if taint in taints[:position]:
-            yield Finding(
-                (*path, "taints", position), "is a duplicate", "List each key and effect once"
-            )
+    yield from zone_findings(pool.zones, config.network.zones, path)

@@ -11,15 +11,15 @@ from clickhouse_byoc.infra.config.azure.vm_sizes import VM_SIZES, VmSize
 from clickhouse_byoc.infra.config.node_pools import (
     Architecture,
     LabelValue,
+    Pool,
     PoolPurpose,
-    TaintEffect,
+    Taint,
     own_name,
     pool_findings,
 )
 from clickhouse_byoc.infra.config.replica_fit import replica_findings
 from clickhouse_byoc.infra.config.section import (
     Finding,
-    Section,
     pattern_validator,
     rewrite_validator,
     wrong,
@@ -64,22 +64,12 @@ Zone = Annotated[
 ]
 
 
-class TaintConfig(Section):
+class TaintConfig(Taint):
     key: LabelName = Field(description="Key of the taint", examples=["example.com/dedicated"])
-    value: LabelValue = Field(
-        "", description="Value of the taint, which a pod's toleration can match"
-    )
-    effect: TaintEffect = Field(
-        TaintEffect.NO_SCHEDULE, description="What happens to pods that do not tolerate the taint"
-    )
 
 
-class NodePoolConfig(Section):
+class NodePoolConfig(Pool):
     name: PoolName = Field(description="Name of the pool", examples=["workload"])
-    purpose: PoolPurpose = Field(
-        description="system (controller, monitoring, ingress) or workload (ClickHouse, Keeper)",
-        examples=["workload"],
-    )
     vm_size: VmSizeName = Field(
         description="Size of the nodes; those with p, such as Standard_D8ps_v6, are Arm. Cannot"
         " change: add a pool with another name",
@@ -111,11 +101,6 @@ class NodePoolConfig(Section):
     @property
     def architecture(self) -> Architecture:
         return self.size.architecture
-
-    @property
-    def takes_our_pods(self) -> bool:
-        """Pods of the deployment only tolerate the deployment's own taint."""
-        return all(taint.effect is TaintEffect.PREFER_NO_SCHEDULE for taint in self.taints)
 
 
 DEFAULT_POOLS = (
@@ -178,13 +163,6 @@ def check_pools(config: "AzureStackConfig") -> Iterator[Finding]:
 
 
 def _check_pool(pool: NodePoolConfig, path: tuple[str | int, ...]) -> Iterator[Finding]:
-    if pool.min_nodes > pool.max_nodes:
-        yield Finding(
-            (*path, "minNodes"),
-            f"is greater than maxNodes, {pool.max_nodes}",
-            f"Use {pool.max_nodes} or fewer",
-            also=((*path, "maxNodes"),),
-        )
     if len(set(pool.zones)) < len(pool.zones):
         yield Finding((*path, "zones"), "has a zone twice", "List each zone once")
     elif pool.max_nodes < len(pool.zones):
@@ -194,12 +172,6 @@ def _check_pool(pool: NodePoolConfig, path: tuple[str | int, ...]) -> Iterator[F
             f"Use {len(pool.zones)} or more, or fewer zones",
             also=((*path, "zones"),),
         )
-    taints = [(taint.key, taint.effect) for taint in pool.taints]
-    for position, taint in enumerate(taints):
-        if taint in taints[:position]:
-            yield Finding(
-                (*path, "taints", position), "is a duplicate", "List each key and effect once"
-            )
 
 
 def _check_default_pool(

@@ -15,14 +15,15 @@ from clickhouse_byoc.infra.config.gcp.machine_types import (
 from clickhouse_byoc.infra.config.node_pools import (
     Architecture,
     LabelValue,
-    PoolName,
+    Pool,
     PoolPurpose,
-    TaintEffect,
+    Taint,
     own_name,
     pool_findings,
+    zone_findings,
 )
 from clickhouse_byoc.infra.config.replica_fit import replica_findings
-from clickhouse_byoc.infra.config.section import AnyCase, Finding, Section, wrong
+from clickhouse_byoc.infra.config.section import AnyCase, Finding, wrong
 
 if TYPE_CHECKING:
     from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
@@ -42,22 +43,11 @@ def _machine_type(value: str) -> str:
 MachineType = Annotated[str, AnyCase, AfterValidator(_machine_type)]
 
 
-class TaintConfig(Section):
+class TaintConfig(Taint):
     key: LabelName = Field(description="Key of the taint", examples=["example.com/dedicated"])
-    value: LabelValue = Field(
-        "", description="Value of the taint, which a pod's toleration can match"
-    )
-    effect: TaintEffect = Field(
-        TaintEffect.NO_SCHEDULE, description="What happens to pods that do not tolerate the taint"
-    )
 
 
-class NodePoolConfig(Section):
-    name: PoolName = Field(description="Name of the pool", examples=["workload"])
-    purpose: PoolPurpose = Field(
-        description="system (controller, monitoring, ingress) or workload (ClickHouse, Keeper)",
-        examples=["workload"],
-    )
+class NodePoolConfig(Pool):
     machine_type: MachineType = Field(
         description="Machine type; c4a, n4a and t2a are Arm", examples=["n4-standard-8"]
     )
@@ -94,12 +84,6 @@ class NodePoolConfig(Section):
     @property
     def architecture(self) -> Architecture:
         return self.shape.family.architecture
-
-    @property
-    def takes_our_pods(self) -> bool:
-        """Pods of the deployment only tolerate the deployment's own taint."""
-        soft = TaintEffect.PREFER_NO_SCHEDULE
-        return all(taint.effect is soft for taint in self.taints)
 
 
 DEFAULT_POOLS = (
@@ -145,13 +129,6 @@ def check_pools(config: "GcpStackConfig") -> Iterator[Finding]:
 def _check_pool(
     config: "GcpStackConfig", pool: NodePoolConfig, path: tuple[str | int, ...]
 ) -> Iterator[Finding]:
-    if pool.min_nodes > pool.max_nodes:
-        yield Finding(
-            (*path, "minNodes"),
-            f"is greater than maxNodes, {pool.max_nodes}",
-            f"Use {pool.max_nodes} or fewer",
-            also=((*path, "maxNodes"),),
-        )
     if pool.max_surge == pool.max_unavailable == 0:
         yield Finding(
             (*path, "maxSurge"),
@@ -159,21 +136,8 @@ def _check_pool(
             "Use 1 or more",
             also=((*path, "maxUnavailable"),),
         )
-    zones = config.network.zones
-    for position, zone in enumerate(pool.zones or ()):
-        if zones and zone not in zones:
-            yield Finding(
-                (*path, "zones", position),
-                "is not a zone of the network",
-                f"Use {', '.join(zones)}",
-                also=(("network", "zones"), ("region",)),
-            )
-    taints = [(taint.key, taint.effect) for taint in pool.taints]
-    for position, taint in enumerate(taints):
-        if taint in taints[:position]:
-            yield Finding(
-                (*path, "taints", position), "is a duplicate", "List each key and effect once"
-            )
+    if config.network.zones:
+        yield from zone_findings(pool.zones, config.network.zones, path)
 
 
 def check_replicas_fit(config: "GcpStackConfig") -> Iterator[Finding]:

@@ -22,7 +22,9 @@ def complete_schema(schema: dict[str, Any], kind: type) -> None:
     """Marks the schema, and describes inherited fields, whose docstrings pydantic does not read."""
     schema[IS_ANSWER] = True
     if kind.__base__ is not Answer:
-        for name, inherited in TypeAdapter(kind.__base__).json_schema()["properties"].items():
+        for name, inherited in (
+            TypeAdapter[Any](kind.__bases__[0]).json_schema()["properties"].items()
+        ):
             if "description" in inherited:
                 schema["properties"][name]["description"] = inherited["description"]
 

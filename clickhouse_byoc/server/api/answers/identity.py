@@ -84,7 +84,7 @@ class Activity(Answer):
     """The key that was changed."""
     key_update_type: str | None = None
     target_actor_ids: Sequence[str] | None = None
-    """The members whose roles were changed, or who were removed."""
+    """The member whose roles were changed, or who was removed."""
     target_role_ids: Sequence[UUID] | None = None
     target_role_names: Sequence[str] | None = None
     service_name: Added[str | None] = None

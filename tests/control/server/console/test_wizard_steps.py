@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from clickhouse_byoc.common.clouds import PUBLIC_CLOUDS, Cloud
-from clickhouse_byoc.infra.clouds import support_of
+from clickhouse_byoc.infra.accounts import stack_form_of
 from clickhouse_byoc.server.console.wizard.clouds import WIZARDS
 from clickhouse_byoc.server.console.wizard.steps import OTHER_PLACES, changes_of, region_groups
 from clickhouse_byoc.server.database.tables.infrastructure import RunState
@@ -162,7 +162,7 @@ def test_lists_are_separated_by_commas_or_spaces() -> None:
 
 @pytest.mark.parametrize("cloud", PUBLIC_CLOUDS)
 def test_a_wizard_knows_the_regions_and_tools_of_its_cloud(cloud: Cloud) -> None:
-    form, wizard = support_of(cloud).stack_form(), WIZARDS[cloud]
+    form, wizard = stack_form_of(cloud).FORM, WIZARDS[cloud]
     assert region_groups(wizard, [*form.regions, "new"])[OTHER_PLACES] == {"new": "new"}
     assert tuple(each.tool for each in wizard.templates) == form.tools
 

@@ -13,8 +13,8 @@ from typing import Any
 import httpx
 
 from clickhouse_byoc.infra.access.values import Level
+from clickhouse_byoc.infra.accounts import access_listing_of, access_steps_of
 from clickhouse_byoc.infra.azure.access.onboarding_settings import desired_access
-from clickhouse_byoc.infra.clouds import support_of
 from clickhouse_byoc.infra.gcp.access.onboarding_settings import plan_access
 from clickhouse_byoc.infra.gcp.google import google_in
 from clickhouse_byoc.local.azure.environment import SUBSCRIPTION, TENANT
@@ -62,7 +62,7 @@ def owners_stack(api: Api, site: dict[str, str]) -> Any:
 
 
 def change_access(config: Any, level: Level, owner: Mapping[str, str]) -> None:
-    for step in support_of(config.cloud).access_steps(config, level, owner):
+    for step in access_steps_of(config.cloud).access_steps(config, level, owner):
         step.make()
 
 
@@ -95,7 +95,7 @@ def aws_variables(aws: LocalAws, key: Key) -> dict[str, str]:
 def create_roles(aws: LocalAws, config: Any) -> dict[str, str]:
     """Applies the template for CloudFormation. IAM refuses a name that is taken."""
     iam, arns = aws.client("iam", account=config.account), {}
-    template = support_of("aws").onboarding_template(config, "cloudformation")
+    template = access_listing_of("aws").onboarding_template(config, "cloudformation")
     for id_, resource in template["Resources"].items():
         given = resource["Properties"]
         if name := given.get("ManagedPolicyName"):

@@ -12,7 +12,7 @@ import pytest
 import yaml
 
 from clickhouse_byoc.errors import InvalidRequestError
-from clickhouse_byoc.infra.clouds import support_of
+from clickhouse_byoc.infra.accounts import stack_form_of
 from clickhouse_byoc.server.provisioning.infrastructures import facts_of
 from clickhouse_byoc.server.provisioning.new_infrastructure import (
     NewInfrastructure,
@@ -184,7 +184,7 @@ def test_defaults_of_the_onboarding_reach_only_the_template(api: Api) -> None:
 def test_private_link_is_for_the_own_subscription(api: Api) -> None:
     endpoints = {"domain": "clickhouse.example.com", "tlsSecret": "certificate"}
     projects = projects_with(api, oidc=None, cloud_defaults={"azure": {"endpoints": endpoints}})
-    text, form = planned_stack_file(ASKED, projects), support_of("azure").stack_form()
+    text, form = planned_stack_file(ASKED, projects), stack_form_of("azure").FORM
     on = changed_stack_file(text, Changes(private_link=True), {}, form)
     offered = yaml.safe_load(on)["config"]["byoc:endpoints"]["privateLink"]
     assert offered["allowedSubscriptions"] == [SUBSCRIPTION]

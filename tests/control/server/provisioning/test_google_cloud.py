@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 import yaml
 
-from clickhouse_byoc.infra.clouds import support_of
+from clickhouse_byoc.infra.accounts import stack_form_of
 from clickhouse_byoc.infra.gcp.preflight import site
 from clickhouse_byoc.server.provisioning import new_infrastructure
 from clickhouse_byoc.server.provisioning.infrastructures import facts_of
@@ -82,7 +82,7 @@ def test_an_infrastructure_is_created_changed_and_deleted(api: Api, infrastructu
 
 
 def test_private_link_is_private_service_connect_for_the_own_project() -> None:
-    text, form = (PROJECT / "Pulumi.local-gcp.yaml").read_text(), support_of("gcp").stack_form()
+    text, form = (PROJECT / "Pulumi.local-gcp.yaml").read_text(), stack_form_of("gcp").FORM
     on = changed_stack_file(text, Changes(private_link=True), {}, form)
     offered = yaml.safe_load(on)["config"]["byoc:endpoints"]["privateServiceConnect"]
     assert offered["acceptedProjects"] == ["byoc-local"]
@@ -134,5 +134,5 @@ def test_an_operator_who_is_admitted_acts_as_the_account_of_onboarding() -> None
     found = site.configuration(request.site(settings), {})
     assert found["access"]["serviceAccount"].startswith("clickhouse-provision@acme-clickhouse.")
     defaults = new_infrastructure.default_keys("gcp", settings)
-    text = new_infrastructure.new_stack_file(found, defaults, support_of("gcp").stack_form())
+    text = new_infrastructure.new_stack_file(found, defaults, stack_form_of("gcp").FORM)
     assert yaml.safe_load(text)["config"]["byoc:monitoring"] == {"longTerm": False}

@@ -4,8 +4,8 @@ import pytest
 import yaml
 
 from clickhouse_byoc.components.kubernetes.release import VERSION
+from clickhouse_byoc.infra.accounts import stack_form_of
 from clickhouse_byoc.infra.aws.preflight.cluster import needs_reachability_check
-from clickhouse_byoc.infra.clouds import support_of
 from clickhouse_byoc.infra.config import load_file
 from clickhouse_byoc.infra.config.file_problems import configuration_problems
 from clickhouse_byoc.infra.preflight.images import problem_before_up
@@ -30,7 +30,7 @@ OPERATOR = {
     "endpoints": {"domain": "{region}.clickhouse.example.com", "tlsSecret": "own-certificate"},
     "access": {"operatorAccount": "222222222222", "externalId": "agreed-with-acme"},
 }
-FORM = support_of("aws").stack_form()
+FORM = stack_form_of("aws").FORM
 DEFAULTS = stack_defaults("aws")
 TEXT = new_stack_file(REQUEST, deep_merge(DEFAULTS, OPERATOR), FORM)
 
