@@ -15,6 +15,7 @@ from clickhouse_byoc.contract.scaling_state import Memory
 from clickhouse_byoc.contract.schemas.fields import PRECISE_TIME, Field, list_map, stored
 from clickhouse_byoc.contract.schemas.parts import record, values_of
 from clickhouse_byoc.contract.schemas.records import read
+from clickhouse_byoc.contract.serving_state import EndpointStatus
 
 BACKUP_CALL = "backup-"
 """Prefix of wake requests made for a backup."""
@@ -141,16 +142,6 @@ class OperationStatus:
         ),
     ] = ""
     retry_at: Annotated[datetime | None, Field("Time of the next attempt after a failure.")] = None
-
-
-@dataclass(frozen=True, kw_only=True)
-class EndpointStatus:
-    name: Annotated[str, Field("Protocol.")]
-    host: Annotated[str, Field("Host name inside the cluster.")]
-    port: Annotated[int, Field("Port.")]
-
-    def __str__(self) -> str:
-        return f"{self.name} {self.host}:{self.port}"
 
 
 @stored(omit_default=True)

@@ -1,10 +1,24 @@
-"""What a client needs to know to reach a Service, even one whose spec this release cannot read."""
+"""What a client needs to know to reach a Service.
+
+This avoids the typed model, whose import would add a third to the time of `byoc sql`.
+"""
 
 from dataclasses import dataclass
+from typing import Annotated
 
 from clickhouse_byoc.contract.documents import UNKNOWN, ReadOnlyDocument
-from clickhouse_byoc.contract.service_status import EndpointStatus, service_status_of
+from clickhouse_byoc.contract.schemas.fields import Field
 from clickhouse_byoc.contract.unreadable import parser
+
+
+@dataclass(frozen=True, kw_only=True)
+class EndpointStatus:
+    name: Annotated[str, Field("Protocol.")]
+    host: Annotated[str, Field("Host name inside the cluster.")]
+    port: Annotated[int, Field("Port.")]
+
+    def __str__(self) -> str:
+        return f"{self.name} {self.host}:{self.port}"
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -20,13 +34,16 @@ class ServingState:
 
 @parser
 def serving_state(document: ReadOnlyDocument) -> ServingState:
-    meta, spec, status = document["metadata"], document["spec"], service_status_of(document)
+    meta, spec, status = document["metadata"], document["spec"], document.get("status") or {}
     return ServingState(
         name=meta["name"],
         namespace=meta["namespace"],
         warehouse=spec["warehouse"],
         desired=spec.get("desired", UNKNOWN),
-        phase="Deleting" if "deletionTimestamp" in meta else status.phase or UNKNOWN,
-        ready_replicas=status.ready_replicas,
-        endpoints=status.endpoints,
+        phase="Deleting" if "deletionTimestamp" in meta else status.get("phase", UNKNOWN),
+        ready_replicas=status.get("readyReplicas"),
+        endpoints=tuple(
+            EndpointStatus(name=each["name"], host=each["host"], port=each["port"])
+            for each in status.get("endpoints") or ()
+        ),
     )

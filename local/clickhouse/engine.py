@@ -14,6 +14,8 @@ from enum import StrEnum
 from pathlib import Path
 from typing import Any
 
+import kazoo
+
 from clickhouse_byoc.common.folders import CODE, PACKAGE
 from clickhouse_byoc.local.cache import GIB, building, cache_dir, require_disk_space
 from clickhouse_byoc.local.catalog import CLICKHOUSE
@@ -114,7 +116,11 @@ def embedded_engine(env: Mapping[str, str], say: Say, machine: Machine) -> Engin
         )
     keeper = zookeeper.provision(cache_dir(env), env, say)
     packages = install_engine(cache_dir(env), env, say)
-    for folder in (HERE, packages / "kazoo"):  # pods cannot write bytecode
+    for folder in (
+        HERE,
+        packages / "kazoo",
+        Path(kazoo.__file__).parent,
+    ):  # pods cannot write bytecode
         compileall.compile_dir(folder, quiet=2)
     own = [str(PACKAGE), str(CODE / "local"), *interpreter_folders()]
     return Engine(

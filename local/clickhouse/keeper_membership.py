@@ -12,10 +12,10 @@ import threading
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 
+from clickhouse_byoc.controller.keeper_recovery.keeper_client import KeeperError, keeper_session
 from clickhouse_byoc.local.clickhouse import keeper_metrics, zookeeper
 from clickhouse_byoc.local.clickhouse.server_config import ConfigError
 from clickhouse_byoc.local.clickhouse.zookeeper import Member
-from clickhouse_byoc.local.clickhouse.zookeeper_client import RefusedError, session
 
 POLL_INTERVAL_S = 0.5
 USER = "super"
@@ -52,7 +52,7 @@ class Membership:
         while not waiting.wait(POLL_INTERVAL_S):
             try:
                 self.take_one_step()
-            except (RefusedError, ConfigError) as problem:
+            except (KeeperError, ConfigError) as problem:
                 sys.stderr.write(f"launcher: the members stay as they are: {problem}\n")
 
     def take_one_step(self) -> None:
@@ -73,9 +73,10 @@ class Membership:
             else f"server.{number}={there[number]}"
             for number in sorted(wanted)
         ]
-        with session(self.address, self.client_port) as asked:
-            asked.authenticate(USER, self.superuser.password)
-            asked.reconfigure(lines)
+        with keeper_session(self.address, port=self.client_port) as asked:
+            login = f"{USER}:{self.superuser.password}"
+            asked.wait(asked.client.add_auth_async("digest", login), "the login")
+            asked.wait(asked.client.reconfig_async(None, None, ",".join(lines), -1), "the members")
         sys.stderr.write(f"launcher: the members are now {sorted(wanted)}\n")
 
     def publish(self, members: Mapping[int, str]) -> None:
@@ -85,9 +86,8 @@ class Membership:
             for number, line in sorted(members.items())
         )
         if listing != self.published:
-            with session(self.address, self.client_port) as asked:
-                asked.put("/keeper", "")
-                asked.put("/keeper/config", listing)
+            with keeper_session(self.address, port=self.client_port) as asked:
+                asked.put("/keeper/config", listing.encode())
             self.published = listing
 
 

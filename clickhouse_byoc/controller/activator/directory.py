@@ -30,13 +30,8 @@ class Directory:
             self._notify(key)
             self.ports_changed(self.ports())
 
-    def replace(self, targets: Iterable[Target]) -> None:
-        """Removes services that are not in the new list."""
-        found = {target.key: target for target in targets}
-        for key in set(self.targets) - set(found):
-            self.drop(key)
-        for target in found.values():
-            self.put(target)
+    def mark_synced(self) -> None:
+        """The shared ports are opened even if there is no service."""
         self.synced = True
         self.ports_changed(self.ports())
 

@@ -1,17 +1,13 @@
 """Kubernetes API calls of the activator: watch services and request their wake-up."""
 
 import asyncio
-from collections.abc import Awaitable, Callable, Mapping
-from datetime import timedelta
-from typing import Any
 
-import httpx
-import structlog
 from lightkube import AsyncClient
-from lightkube.core.exceptions import ApiError
 from lightkube.types import PatchType
 
-from clickhouse_byoc.contract.names import WAKE
+from clickhouse_byoc.contract.documents import Document
+from clickhouse_byoc.contract.names import API_VERSION, WAKE
+from clickhouse_byoc.contract.stored_spec import stored_fields
 from clickhouse_byoc.contract.unreadable import parse_readable
 from clickhouse_byoc.controller.activator.directory import Directory
 from clickhouse_byoc.controller.activator.target import target_from
@@ -19,17 +15,16 @@ from clickhouse_byoc.controller.cluster import Key
 from clickhouse_byoc.controller.kubernetes.client import (
     RESOURCES,
     SERVICE,
-    resource,
+    connection_for,
     translate_errors,
 )
+from clickhouse_byoc.object_cache.informer import Informer, Scope
+from clickhouse_byoc.object_cache.object_store import Change, ObjectStore
 
-RETRY_DELAY = timedelta(seconds=1)
-WATCH_TIMEOUT_S = 240
-ENDPOINT_SLICE = resource("discovery.k8s.io", "v1", "EndpointSlice", "endpointslices")
-SERVICE_NAME = "kubernetes.io/service-name"
+SLICE = "EndpointSlice"
+SYNC_POLL_S = 0.05
 INGRESS_SERVICES = ["ingress-public", "ingress-private"]
-
-log = structlog.get_logger("activator")
+INGRESS_LABELS = f"kubernetes.io/service-name in ({','.join(INGRESS_SERVICES)})"
 
 
 class Kubernetes:
@@ -51,65 +46,70 @@ class Kubernetes:
             )
 
     async def follow(self, directory: Directory) -> None:
-        """Runs until cancelled."""
-        async with asyncio.TaskGroup() as group:
-            group.create_task(retry_forever("services", self._follow_services, directory))
-            if self.ingress_namespace:
-                group.create_task(retry_forever("the ingress", self._follow_ingress, directory))
-            else:
-                directory.ingress = frozenset()
+        """Runs until cancelled. The informers have threads, and hand changes to the event loop."""
+        loop = asyncio.get_running_loop()
 
-    async def _follow_services(self, directory: Directory) -> None:
-        resource = RESOURCES[SERVICE]
-        listed = self.client.list(resource, namespace=self.namespace)
-        directory.replace(parse_readable(target_from, [document async for document in listed]))
-        watched = self.client.watch(
-            resource,
-            namespace=self.namespace,
-            resource_version=listed.resourceVersion,
-            server_timeout=WATCH_TIMEOUT_S,
-        )
-        async for event, document in watched:
-            if event != "DELETED" and (targets := parse_readable(target_from, [document])):
-                directory.put(targets[0])
-            else:
-                directory.drop(Key(document["metadata"]["namespace"], document["metadata"]["name"]))
+        def on_service_change(change: Change) -> None:
+            loop.call_soon_threadsafe(apply_change, directory, change)
 
-    async def _follow_ingress(self, directory: Directory) -> None:
-        listed = self.client.list(
-            ENDPOINT_SLICE,
-            namespace=self.ingress_namespace,
-            labels={SERVICE_NAME: INGRESS_SERVICES},
-        )
-        slices = {each["metadata"]["name"]: addresses(each) async for each in listed}
-        directory.ingress = frozenset().union(*slices.values())
-        watched = self.client.watch(
-            ENDPOINT_SLICE,
-            namespace=self.ingress_namespace,
-            labels={SERVICE_NAME: INGRESS_SERVICES},
-            resource_version=listed.resourceVersion,
-            server_timeout=WATCH_TIMEOUT_S,
-        )
-        async for event, document in watched:
-            name = document["metadata"]["name"]
-            slices[name] = frozenset() if event == "DELETED" else addresses(document)
-            directory.ingress = frozenset().union(*slices.values())
+        def on_ingress_change(_: Change) -> None:
+            loop.call_soon_threadsafe(update_ingress)
 
+        def update_ingress() -> None:
+            if ingress.synced.is_set() or not self.ingress_namespace:
+                slices = ingress.store.select({})
+                directory.ingress = frozenset().union(*(each["addresses"] for each in slices))
 
-async def retry_forever(
-    what: str, follow_once: Callable[[Directory], Awaitable[None]], directory: Directory
-) -> None:
-    """List everything again after each interruption, because changes may have been missed."""
-    while True:
-        try:
-            await follow_once(directory)
-        except (ApiError, httpx.HTTPError) as error:
-            log.warning("watch failed", what=what, why=str(error) or type(error).__name__)
-            await asyncio.sleep(RETRY_DELAY.total_seconds())
+        with connection_for(self.client) as http:
+            services = Informer(
+                Scope(kind=SERVICE, namespace=self.namespace),
+                ObjectStore(kind=SERVICE, keep=keep_target),
+                http,
+                f"/apis/{API_VERSION}/namespaces/{self.namespace}/services",
+                on_service_change,
+            )
+            ingress = Informer(
+                Scope(kind=SLICE, namespace=self.ingress_namespace, labels=INGRESS_LABELS),
+                ObjectStore(kind=SLICE, keep=keep_addresses),
+                http,
+                f"/apis/discovery.k8s.io/v1/namespaces/{self.ingress_namespace}/endpointslices",
+                on_ingress_change,
+            )
+            informers = [services, ingress] if self.ingress_namespace else [services]
+            try:
+                for each in informers:
+                    each.start()
+                while not all(each.synced.is_set() for each in informers):
+                    await asyncio.sleep(SYNC_POLL_S)
+                await asyncio.sleep(0)  # lets the changes of the first lists be applied
+                update_ingress()
+                directory.mark_synced()
+                await asyncio.Event().wait()
+            finally:
+                for each in informers:
+                    each.stop()
 
 
-def addresses(endpoint_slice: Mapping[str, Any]) -> frozenset[str]:
-    """Returns the addresses of all pods, including those that are not ready or are terminating,
-    because they may still have open connections."""
+def apply_change(directory: Directory, change: Change) -> None:
+    meta = change.document["metadata"]
+    if change.event != "DELETED" and (targets := change.document["targets"]):
+        directory.put(targets[0])
+    else:
+        directory.drop(Key(meta["namespace"], meta["name"]))
+
+
+def keep_target(service: Document) -> Document:
+    """`targets` is empty for a service that cannot be read."""
+    return {"metadata": identity_of(service), "targets": parse_readable(target_from, [service])}
+
+
+def keep_addresses(endpoint_slice: Document) -> Document:
+    """Also keeps the addresses of pods that are not ready or are terminating, because they may
+    still have open connections."""
     ends = endpoint_slice.get("endpoints") or ()
-    return frozenset(address for end in ends for address in end["addresses"])
+    found = [address for end in ends for address in end["addresses"]]
+    return {"metadata": identity_of(endpoint_slice), "addresses": found}
+
+
+def identity_of(document: Document) -> Document:
+    return stored_fields(document["metadata"], ("name", "namespace", "uid", "resourceVersion"))

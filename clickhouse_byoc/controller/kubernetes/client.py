@@ -6,7 +6,7 @@ from datetime import datetime, timedelta
 from typing import Any
 
 import httpx
-from lightkube import Client
+from lightkube import AsyncClient, Client
 from lightkube.config import client_adapter
 from lightkube.core.exceptions import ApiError
 from lightkube.generic_resource import GenericNamespacedResource, create_namespaced_resource
@@ -238,7 +238,7 @@ def translate_errors(doing: str) -> Iterator[None]:
         raise KubeError(f"could not {doing}: {error or type(error).__name__}") from error
 
 
-def connection_for(client: Client) -> httpx.Client:
+def connection_for(client: Client | AsyncClient) -> httpx.Client:
     """A separate connection pool, with the same server and credentials."""
     return client_adapter.Client(client.config, client_adapter.ConnectionParams())
 

@@ -18,7 +18,7 @@ from clickhouse_byoc.contract.ingress import (
 )
 from clickhouse_byoc.contract.mysql import MYSQL_ENDPOINT
 from clickhouse_byoc.contract.names import INGRESS_NAMESPACE
-from clickhouse_byoc.contract.service_status import EndpointStatus
+from clickhouse_byoc.contract.serving_state import EndpointStatus
 from clickhouse_byoc.operations.cluster import CLIENT_SERVICE, CONFIG_MAP, Cluster
 from clickhouse_byoc.operations.services.allowlist import ANYWHERE
 

@@ -12,11 +12,11 @@ from clickhouse_byoc.contract.objects import service_from
 from clickhouse_byoc.contract.problems import Problem, problems_in
 from clickhouse_byoc.contract.service_status import (
     CopyStatus,
-    EndpointStatus,
     OperationStatus,
     ReplicaStatus,
     service_status_of,
 )
+from clickhouse_byoc.contract.serving_state import EndpointStatus
 from clickhouse_byoc.contract.unreadable import parser
 
 

@@ -12,8 +12,6 @@ from typing import TYPE_CHECKING, Any
 from clickhouse_byoc.contract.credentials import password_in
 from clickhouse_byoc.contract.ingress import MARK_HEADER
 from clickhouse_byoc.contract.names import REPLICA_LABEL, SERVICE_LABEL
-from clickhouse_byoc.contract.objects import requested_warehouse
-from clickhouse_byoc.contract.warehouse_status import warehouse_status_of
 from clickhouse_byoc.errors import OperationError
 
 if TYPE_CHECKING:
@@ -208,10 +206,11 @@ def kept_password(cluster: Cluster, view: Reachable, key: str) -> str:
 
 
 def credentials_secret(warehouse: Mapping[str, Any]) -> str:
-    return (
-        warehouse_status_of(warehouse).credentials_secret
-        or requested_warehouse(warehouse).secret_name
-    )
+    if reported := (warehouse.get("status") or {}).get("credentialsSecret"):
+        return str(reported)
+    from clickhouse_byoc.contract.objects import requested_warehouse  # slow to import
+
+    return requested_warehouse(warehouse).secret_name
 
 
 def client_for(cluster: Cluster, target: Target) -> httpx.Client:

@@ -16,7 +16,6 @@ from clickhouse_byoc.contract.schemas.records import read, without_nulls, write
 from clickhouse_byoc.contract.server_config import ServerConfig, server_config_id
 from clickhouse_byoc.contract.service_status import (
     CopyStatus,
-    EndpointStatus,
     IdleMemory,
     OperationStatus,
     Phase,
@@ -26,6 +25,7 @@ from clickhouse_byoc.contract.service_status import (
     ServiceStatus,
     State,
 )
+from clickhouse_byoc.contract.serving_state import EndpointStatus
 from clickhouse_byoc.contract.warehouse_status import (
     EncryptionStatus,
     KeeperStatus,

@@ -66,11 +66,13 @@ def test_without_an_ingress_nobody_is_taken_for_it(cluster: Cluster, kube_api: K
 
 
 async def alone(config: SingleConfig) -> None:
-    directory = Directory()
+    directory, ports = Directory(), []
+    directory.ports_changed = ports.append
     client = AsyncClient(config=config, field_manager="activator")
     following = asyncio.create_task(Kubernetes(client, "clickhouse").follow(directory))
     try:
         await seen(directory, set(), following)
+        assert ports, "the shared ports are opened without a service"
     finally:
         following.cancel()
         await asyncio.gather(following, return_exceptions=True)

@@ -7,6 +7,7 @@ from typing import Any
 import pytest
 
 from clickhouse_byoc.cli.errors import UsageError
+from clickhouse_byoc.contract.warehouse_status import warehouse_status_of
 from clickhouse_byoc.operations.warehouses.upgrade import (
     describe,
     has_ended,
@@ -109,12 +110,12 @@ STAGES = {
 def test_it_waits_until_every_running_service_has_rolled(
     document: dict[str, Any], services: list[dict[str, Any]], over: bool, line: str
 ) -> None:
-    view = view_of(document, document["status"], services)
+    view = view_of(document, warehouse_status_of(document), services)
     assert has_ended(view) is over
     assert describe(view).endswith(line)
 
 
 def test_a_failure_is_told_with_its_reason() -> None:
     document = warehouse()
-    view = view_of(document, document["status"], [service("a", op=FAILED)])
+    view = view_of(document, warehouse_status_of(document), [service("a", op=FAILED)])
     assert "no room for 2 pods" in view.problem

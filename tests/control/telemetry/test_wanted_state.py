@@ -58,9 +58,12 @@ STATES: dict[str, tuple[dict[str, Any], set[str]]] = {
     "one replica is awake": ({"phase": "Waking", "readyReplicas": 1}, {"should_serve"}),
     "the controller has not seen the start": ({"phase": "Stopped"}, {"waking"}),
     "nor the service": ({}, {"creating"}),
-    "a first copy moves": ({"phase": "Creating", "replicas": [{"copy": {"bytes": 1}}]}, set()),
+    "a first copy moves": (
+        {"phase": "Creating", "replicas": [{"rid": "a", "copy": {"bytes": 1}}]},
+        set(),
+    ),
     "it stands still": (
-        {"phase": "Creating", "replicas": [{"copy": {"stoppedSeconds": 9}}]},
+        {"phase": "Creating", "replicas": [{"rid": "a", "copy": {"stoppedSeconds": 9}}]},
         {"creating"},
     ),
     "it was refused": ({"phase": "Pending", "conditions": false("Accepted")}, set()),

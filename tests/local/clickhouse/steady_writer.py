@@ -3,23 +3,16 @@
 from __future__ import annotations
 
 import contextlib
-import struct
 import threading
 from collections.abc import Iterator, Sequence
 
-from clickhouse_byoc.local.clickhouse.zookeeper_client import (
-    RefusedError,
-    Session,
-    receive,
-    send,
-    session,
-    text,
+from clickhouse_byoc.controller.keeper_recovery.keeper_client import (
+    KeeperError,
+    KeeperSession,
+    keeper_session,
 )
 
-CREATE, CHILDREN = 1, 8
 FOLDER = "/written"
-OPEN_TO_ALL = struct.pack(">ii", 1, 31) + text("world") + text("anyone")
-PERSISTENT = struct.pack(">i", 0)
 
 
 class SteadyWriter:
@@ -36,20 +29,17 @@ class SteadyWriter:
         turn = 0
         while not self.stopping.is_set():
             address = self.addresses[turn % len(self.addresses)]
-            with contextlib.suppress(RefusedError), session(address, self.port) as asked:
+            with contextlib.suppress(KeeperError), keeper_session(address, port=self.port) as asked:
                 self.sessions += 1
                 self.write(asked)
             turn += 1
             self.stopping.wait(0.05)
 
-    def write(self, asked: Session) -> None:
-        if not self.acknowledged:
-            with contextlib.suppress(RefusedError):  # it may be there already
-                create(asked, FOLDER)
+    def write(self, asked: KeeperSession) -> None:
         number = 0
         while not self.stopping.wait(0.01):
             name = f"{self.sessions}-{number}"
-            create(asked, f"{FOLDER}/{name}")
+            asked.create(f"{FOLDER}/{name}", b"x")
             self.acknowledged.append(name)
             number += 1
 
@@ -65,20 +55,6 @@ def writing(addresses: Sequence[str], port: int) -> Iterator[SteadyWriter]:
         writer.thread.join()
 
 
-def create(asked: Session, path: str) -> None:
-    asked.request(7, CREATE, text(path) + text("x") + OPEN_TO_ALL + PERSISTENT)
-
-
 def written(address: str, port: int) -> set[str]:
-    with session(address, port) as asked:
-        send(asked.connection, struct.pack(">ii", 8, CHILDREN) + text(FOLDER) + b"\0")
-        return set(names(receive(asked.connection)[16:]))
-
-
-def names(packet: bytes) -> Iterator[str]:
-    (count,) = struct.unpack(">i", packet[:4])
-    at = 4
-    for _ in range(count):
-        (size,) = struct.unpack(">i", packet[at : at + 4])
-        yield packet[at + 4 : at + 4 + size].decode()
-        at += 4 + size
+    with keeper_session(address, port=port) as asked:
+        return set(asked.children(FOLDER))

@@ -446,7 +446,8 @@ def test_ports_follow_the_services() -> None:
     async def scenario() -> None:
         async with open_door() as door:
             assert door.listeners.ports == {8443, 9440, PORT, NATIVE_PORT}
-            door.keeper.directory.replace([])
+            for key in list(door.keeper.directory.targets):
+                door.keeper.directory.drop(key)
             assert door.listeners.ports == {8443, 9440}
 
     run(scenario)
