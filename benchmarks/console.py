@@ -29,22 +29,22 @@ from benchmarks.measure import in_turn
 from clickhouse_byoc.operations.cluster import SERVICE, WAREHOUSE
 from clickhouse_byoc.server.database.tables.organization import Activity, ActorKind
 from tests.browser import launch_chromium
-from tests.control.cli.play import Play
-from tests.control.conftest import prepared_client
-from tests.control.server.conftest import create_database
-from tests.control.server.console.busy_organization import (
+from tests.cli.play import Play
+from tests.kube_api import started_kube_api
+from tests.kube_fixtures import prepared_client
+from tests.server.conftest import create_database
+from tests.server.console.busy_organization import (
     BusyOrganization,
     add_costs,
     busy_organization,
     service_status,
 )
-from tests.control.server.console.chromium.inspection import wait_for_parts
-from tests.control.server.console.chromium.visits import signed_in
-from tests.control.server.console.conftest import signed_in as fake_browser_of
-from tests.control.server.console.fake_browser import FakeBrowser
-from tests.control.server.identity.holders import result
-from tests.control.server.openapi import answer_check
-from tests.kube_api import started_kube_api
+from tests.server.console.chromium.inspection import wait_for_parts
+from tests.server.console.chromium.visits import signed_in
+from tests.server.console.conftest import signed_in as fake_browser_of
+from tests.server.console.fake_browser import FakeBrowser
+from tests.server.identity.holders import result
+from tests.server.openapi import answer_check
 from tests.waiting import wait_for
 
 SERVICES, ACTIVITIES = 1_000, 10_000

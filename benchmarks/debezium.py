@@ -12,10 +12,10 @@ from clickhouse_byoc.local.clickhouse.engine import provision
 from clickhouse_byoc.local.instance import ClickHouse
 from clickhouse_byoc.warehouses.pipes.postgres.debezium import batch_rows
 from clickhouse_byoc.warehouses.pipes.postgres.pod import MEMORY_MIB
-from tests.control.warehouses.samples import MAIN
 from tests.ingestion.pipes.lab import Lab, running_lab
 from tests.ingestion.postgres.database import CREDENTIALS, Postgres, running_postgres
 from tests.ingestion.postgres.fake_kubelet import FakeKubelet, running_kubelet
+from tests.warehouses.samples import MAIN
 
 NETWORK = "127.204.67"
 ROWS, WIDE_ROWS, WIDE_BYTES = 100_000, 1500, 200_000

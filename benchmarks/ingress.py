@@ -18,7 +18,7 @@ from benchmarks.measure import in_turn, report_ratio
 from clickhouse_byoc.contract.ingress import DIRECT
 from clickhouse_byoc.contract.ports import HTTP_PORT, HTTPS_PORT
 from clickhouse_byoc.ingress.directory import Replica
-from tests.control.ingress.proxy import DOMAIN, Proxy, running_proxy, service
+from tests.ingress.proxy import DOMAIN, Proxy, running_proxy, service
 
 REPLICA = "127.250.0.4"
 ROUND_TRIPS = 2000

@@ -11,9 +11,9 @@ from pathlib import Path
 import pymysql
 
 from benchmarks.measure import in_turn
-from tests.control.ingress.mysql_client import ANY_NAME, ask, log_in
-from tests.control.ingress.proxy import AUTHORITY, DOMAIN, running_proxy, service
 from tests.ingestion.mysql.mariadb import PASSWORD, connect_directly, running_mariadb
+from tests.ingress.mysql_client import ANY_NAME, ask, log_in
+from tests.ingress.proxy import AUTHORITY, DOMAIN, running_proxy, service
 
 SERVER, USER = "127.250.0.5", "mysql4main"
 RUNS = 7

@@ -19,11 +19,11 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 
 from clickhouse_byoc.local.clickhouse.engine import ClickHouse, provision
-from tests.control.warehouses.samples import MAIN
 from tests.ingestion.pipes.broker import running_broker
 from tests.ingestion.pipes.files import KEYS, Folder
 from tests.ingestion.pipes.lab import Lab, running_lab
 from tests.ingestion.pipes.topics import Topic
+from tests.warehouses.samples import MAIN
 
 NETWORK = "127.204.69"
 COLUMNS = "(id UInt64, text String)"

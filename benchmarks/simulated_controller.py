@@ -32,7 +32,7 @@ from clickhouse_byoc.scaling.time_limits import Limits
 from clickhouse_byoc.telemetry.program import cloud_of_pod
 from clickhouse_byoc.warehouses.loss.statements import SIGNS
 from clickhouse_byoc.warehouses.server.write_check import STATE, WRITE_SETTINGS
-from tests.control.controller.memory_databases import MemoryDatabases
+from tests.controller.memory_databases import MemoryDatabases
 
 QUICK = replace(Limits(), soak=timedelta(seconds=1), settle=timedelta(seconds=1))
 QUERY_S = "BYOC_BENCH_QUERY_S"

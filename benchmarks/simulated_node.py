@@ -21,7 +21,7 @@ from lightkube.resources.core_v1 import Node, Pod
 
 from benchmarks.watched import Document, WatchCache
 from clickhouse_byoc.contract.names import NAMESPACE
-from tests.control.controller.pod_faker import HEARTBEAT_S, NODE, PodFaker, ready_status
+from tests.controller.pod_faker import HEARTBEAT_S, NODE, PodFaker, ready_status
 
 THREADS = 4
 BLOCK, START_S = "BYOC_BENCH_BLOCK", "BYOC_BENCH_START_S"

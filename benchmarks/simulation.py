@@ -8,7 +8,7 @@ from benchmarks.measure import in_turn, report_ratio
 from clickhouse_byoc.simulate.load import Pattern, generate_load
 from clickhouse_byoc.simulate.replay import replay
 from clickhouse_byoc.simulate.setting import Policy, Setting
-from tests.control.simulate.minute_by_minute import minute_by_minute
+from tests.simulate.minute_by_minute import minute_by_minute
 
 GOAL = 0.1
 

@@ -16,9 +16,9 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 
 from tests.conftest import ClickHouse, provision
-from tests.control.warehouses.samples import MAIN
 from tests.local.clickhouse.processes import Server
 from tests.local.clickhouse.product_warehouse import product_warehouse
+from tests.warehouses.samples import MAIN
 
 NETWORK = "127.204.69"
 """Tests use the networks from 127.204.70 upwards."""

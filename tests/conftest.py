@@ -23,7 +23,7 @@ from tests.programs import program
 SUPPORT_DAY = "2026-12-27"
 """Support dates are compared with this day, also in programs that tests start."""
 
-pytest_plugins = ["tests.suites.plugin"]
+pytest_plugins = ["tests.suites.plugin", "tests.kube_fixtures"]
 settings.register_profile("no clock", deadline=None)
 settings.load_profile("no clock")
 

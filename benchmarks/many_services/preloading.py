@@ -26,8 +26,8 @@ from clickhouse_byoc.warehouses.keeper.manifests import keeper_manifests
 from clickhouse_byoc.warehouses.manifests.replica import replica_manifests
 from clickhouse_byoc.warehouses.manifests.service import service_manifests
 from clickhouse_byoc.warehouses.server.credentials import credentials_manifest
-from tests.control.controller.memory_kube import pod_names
-from tests.control.controller.pod_faker import NODE, ready_status
+from tests.controller.memory_kube import pod_names
+from tests.controller.pod_faker import NODE, ready_status
 
 THREADS = 6
 

@@ -25,8 +25,8 @@ from benchmarks.monitoring_memory.series import (
 from clickhouse_byoc.common.prometheus import Prometheus
 from clickhouse_byoc.local.go_tools import THANOS
 from tests.components.kubernetes.test_thanos_runs import arguments
-from tests.control.ingress.proxy import free_address
 from tests.engine import Run
+from tests.ingress.proxy import free_address
 from tests.programs import program
 from tests.waiting import wait_for
 

@@ -29,8 +29,8 @@ from clickhouse_byoc.common.prometheus import Prometheus
 from clickhouse_byoc.components.kubernetes.monitoring.scrape_config import SCRAPE_INTERVAL
 from clickhouse_byoc.local.go_tools import THANOS
 from tests.components.kubernetes.test_prometheus_runs import in_folder
-from tests.control.ingress.proxy import free_address
 from tests.engine import Run
+from tests.ingress.proxy import free_address
 from tests.waiting import wait_for
 
 CHART, POINTS = "sum by (service) (rate(work[5m]))", 200

@@ -21,7 +21,7 @@ from clickhouse_byoc.telemetry.metrics_endpoint import CACHE_TTL_S
 from tests.components.kubernetes.baseline import (
     everything,
 )
-from tests.control.ingress.proxy import free_address
+from tests.ingress.proxy import free_address
 from tests.metrics_server import metrics_server
 
 OFFERED_OF_REPLICA = 85

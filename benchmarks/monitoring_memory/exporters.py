@@ -24,8 +24,8 @@ from tests.components.kubernetes.baseline import (
     found,
 )
 from tests.components.kubernetes.test_prometheus_runs import in_folder
-from tests.control.ingress.proxy import free_address
 from tests.engine import Run
+from tests.ingress.proxy import free_address
 
 
 def measure_exporters(plan: Run, services: int, folder: Path) -> None:

@@ -21,8 +21,8 @@ from clickhouse_byoc.common.prometheus import Prometheus
 from clickhouse_byoc.components.kubernetes.monitoring.scrape_config import SCRAPE_INTERVAL
 from clickhouse_byoc.telemetry.service_samples import LABEL
 from tests.components.kubernetes.test_prometheus_runs import in_folder
-from tests.control.ingress.proxy import free_address
 from tests.engine import Run
+from tests.ingress.proxy import free_address
 from tests.metrics_server import metrics_server
 from tests.programs import program
 

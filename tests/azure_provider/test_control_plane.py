@@ -20,16 +20,16 @@ from clickhouse_byoc.server.database.upgrade import upgrade
 from clickhouse_byoc.server.provisioning.workers import Workers
 from clickhouse_byoc.server.settings import OperatorToken, Provisioning, RateLimit, Settings
 from tests.azure_provider.deployment import azure_project
-from tests.control.server.conftest import Api, found
-from tests.control.server.identity.holders import result
-from tests.control.server.provisioning.local_accounts import change_access, owners_stack
-from tests.control.server.provisioning.shrunk_life import delete_after_restore, live_shrunk
 from tests.genuine_tools.opentofu import OpenTofu
 from tests.infra.azure.onboarding import OPERATOR
 from tests.local.azure.server import ADDRESS, RunningAzure, started_local_azure
 from tests.programs import program
+from tests.server.conftest import Api, found
+from tests.server.identity.holders import result
+from tests.server.provisioning.local_accounts import change_access, owners_stack
+from tests.server.provisioning.shrunk_life import delete_after_restore, live_shrunk
 
-WORKER = "tests.control.server.provisioning.layers_only_worker"
+WORKER = "tests.server.provisioning.layers_only_worker"
 SITE = {"regionId": "westeurope", "accountId": SUBSCRIPTION, "tenantId": TENANT}
 DEFAULTS = {"access": {"dataRemoval": True}, "encryption": {"keys": "platform"}}
 

@@ -28,7 +28,7 @@ from clickhouse_byoc.permissions.gcp.deployment import (
 )
 from clickhouse_byoc.permissions.names import BucketPurpose
 from clickhouse_byoc.seeding.pointers import StoredObject
-from tests.control.collector.fake_bucket import LAYOUT, server_key
+from tests.collector.fake_bucket import LAYOUT, server_key
 from tests.local.gcp.stand_ins import StandIns, binding, storage
 from tests.permissions.evaluator import allows
 from tests.permissions.test_deployment_roles import S3, SCOPE, policy

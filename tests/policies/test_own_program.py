@@ -22,13 +22,13 @@ from clickhouse_byoc.warehouses.manifests.replica import replica_manifests
 from clickhouse_byoc.warehouses.manifests.seed import SourcePod, packer
 from clickhouse_byoc.warehouses.pipes.postgres.debezium import Stage
 from clickhouse_byoc.warehouses.pipes.postgres.pod import debezium_pod
-from tests.control.warehouses.samples import DEPLOYMENT, LAKE, MAIN, POSTGRES_PIPE
 from tests.engine import Registered, run
 from tests.engine_azure_outputs import LOOKUPS as AZURE_LOOKUPS
 from tests.engine_gcp_outputs import LOOKUPS
 from tests.engine_outputs import computed_outputs
 from tests.infra.config.documents import ONBOARDING
 from tests.infra.test_program import as_stack, program, stack_file
+from tests.warehouses.samples import DEPLOYMENT, LAKE, MAIN, POSTGRES_PIPE
 
 pytestmark = pytest.mark.xdist_group("policies-own-program")
 

@@ -3,7 +3,7 @@
 What was used is a past written into a Prometheus of the test's own, and the clock of decisions is
 set: nobody waits for hours. All else is the stack's: objects, rights, replicas that come and go.
 Each service has a story of its own, and they play at the same time.
-tests/control/controller/test_autoscaler.py has the other decisions.
+tests/controller/test_autoscaler.py has the other decisions.
 """
 
 from __future__ import annotations

@@ -10,7 +10,7 @@ from playwright.sync_api import ConsoleMessage, Page, expect, sync_playwright
 from clickhouse_byoc.local.control_plane import EMAIL
 from clickhouse_byoc.local.instance import find_instance
 from tests.browser import OPTIONS, browser
-from tests.control.server.console.chromium.inspection import findings
+from tests.server.console.chromium.inspection import findings
 from tests.stack.checkout import Checkout
 
 PATIENCE_MS = 120_000

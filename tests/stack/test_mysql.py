@@ -14,7 +14,7 @@ from clickhouse_byoc.contract.ports import MYSQL_TLS_PORT
 from clickhouse_byoc.controller.kubernetes.client import RESOURCES, SERVICE
 from clickhouse_byoc.local.clickhouse.engine import Engine, EngineKind
 from clickhouse_byoc.local.pki import INGRESS_DOMAIN
-from tests.control.ingress.mysql_client import ask
+from tests.ingress.mysql_client import ask
 from tests.stack.checkout import Checkout
 from tests.stack.clients import resolved
 from tests.stack.sql import NAMESPACE, WAREHOUSE, password

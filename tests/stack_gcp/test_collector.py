@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from clickhouse_byoc.collector.layout import layout_of
 from clickhouse_byoc.common.clouds import Cloud
-from tests.control.collector.fake_bucket import server_key
+from tests.collector.fake_bucket import server_key
 from tests.stack.checkout import Checkout
 from tests.stack.sql import WAREHOUSE, cell, connect, replica_addresses
 from tests.stack.sweeps import bucket_name, open_bucket, read_storage, sweep_now, undoable_sweeps

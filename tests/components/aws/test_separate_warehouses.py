@@ -22,8 +22,8 @@ from clickhouse_byoc.permissions.names import BucketPurpose
 from clickhouse_byoc.permissions.phases import Phase
 from tests.access_proof import proving
 from tests.components.aws.deployments import deployed
-from tests.control.warehouses.samples import LAKE
 from tests.infra.config.documents import GOOD, changed
+from tests.warehouses.samples import LAKE
 
 LISTED = ["sales", "sales-eu"]
 NAMES = [*LISTED, "main"]

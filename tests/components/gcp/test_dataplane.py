@@ -11,7 +11,7 @@ from clickhouse_byoc.components.kubernetes.labels import selector
 from clickhouse_byoc.components.kubernetes.names import WITH_PODS, Namespace
 from tests.components.gcp.deployments import example
 from tests.components.kubernetes.network import AddressEnd, NodeEnd, PodEnd, allowed
-from tests.control.controller.stage import PRIMARY, Stage
+from tests.controller.stage import PRIMARY, Stage
 
 APPLICATION = PodEnd(namespace="shop", labels=(("app", "shop"),))
 METADATA_SERVER = AddressEnd(address="169.254.169.254")

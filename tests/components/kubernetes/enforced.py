@@ -22,7 +22,7 @@ from clickhouse_byoc.warehouses.pipes.postgres.debezium import Stage
 from clickhouse_byoc.warehouses.pipes.postgres.pod import debezium_pod
 from tests.components.kubernetes.aws_policies import Cluster, Pod
 from tests.components.kubernetes.baseline import everything, objects, workloads
-from tests.control.warehouses.samples import DEPLOYMENT, LAKE, MAIN, POSTGRES_PIPE
+from tests.warehouses.samples import DEPLOYMENT, LAKE, MAIN, POSTGRES_PIPE
 
 ACTIVATOR_PORT = 23_456
 AWAKE = replace(MAIN, activator_port=ACTIVATOR_PORT, mysql=True)

@@ -33,7 +33,7 @@ from clickhouse_byoc.operations.cluster import Cluster as Operations
 from clickhouse_byoc.operations.kubeconfig import cluster_from_text
 from clickhouse_byoc.server.api.problems import Problem, to_api_error
 from tests.components.kubernetes.cluster import Cluster
-from tests.control.controller.memory_access import MemoryAccessSql, access_tools
+from tests.controller.memory_access import MemoryAccessSql, access_tools
 from tests.kube_api import KubeApi
 from tests.waiting import wait_for
 

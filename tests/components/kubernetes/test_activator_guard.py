@@ -11,8 +11,8 @@ import pytest
 from clickhouse_byoc.components.kubernetes.platform.activator import WAKE_ANNOTATION
 from clickhouse_byoc.contract.names import WAKE
 from tests.components.kubernetes.cluster import Cluster, collection
-from tests.control.warehouses.documents import READER
 from tests.waiting import wait_for
+from tests.warehouses.documents import READER
 
 pytestmark = pytest.mark.cluster
 

@@ -22,8 +22,8 @@ from tests.components.kubernetes.baseline import (
 )
 from tests.components.kubernetes.cluster import Cluster, collection
 from tests.components.kubernetes.test_rights import TABLES
-from tests.control.warehouses.samples import POSTGRES_PIPE
 from tests.waiting import wait_for
+from tests.warehouses.samples import POSTGRES_PIPE
 
 pytestmark = pytest.mark.cluster
 

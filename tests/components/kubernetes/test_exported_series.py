@@ -31,7 +31,7 @@ from clickhouse_byoc.telemetry.program import Loop
 from clickhouse_byoc.telemetry.state_exporter import StateMetrics
 from clickhouse_byoc.telemetry.usage_scraper import UsageMetrics
 from tests.components.kubernetes.baseline import everything, found
-from tests.control.controller.memory_kube import MemoryKube
+from tests.controller.memory_kube import MemoryKube
 
 JOBS = {
     job["job_name"]: job

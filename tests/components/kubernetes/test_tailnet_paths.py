@@ -10,9 +10,9 @@ from clickhouse_byoc.components.kubernetes.names import Feature
 from clickhouse_byoc.contract.access_scopes import Scope
 from clickhouse_byoc.contract.ports import MONITORING_PORTS
 from clickhouse_byoc.contract.service_spec import AllowedNetwork
+from tests.access.samples import ACTIVE
 from tests.components.kubernetes.baseline import objects, with_feature
 from tests.components.kubernetes.enforced import ASLEEP, AWAKE, cluster, of_kind, pods_named
-from tests.control.access.samples import ACTIVE
 
 OPEN_TO_ALL = replace(
     AWAKE, name="public", allowlist=(AllowedNetwork(cidr="0.0.0.0/0"),), activator_port=20_000

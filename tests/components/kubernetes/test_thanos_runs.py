@@ -16,9 +16,9 @@ from clickhouse_byoc.common.prometheus import MetricsError, Prometheus, Series
 from clickhouse_byoc.components.aws.cloud import s3
 from tests.components.kubernetes.baseline import MONITORING, containers, found, monitoring
 from tests.components.kubernetes.test_prometheus_runs import in_folder, started
-from tests.control.ingress.proxy import free_address
 from tests.engine import Run
 from tests.genuine_prometheus import PastSeries, open_metrics
+from tests.ingress.proxy import free_address
 from tests.local.aws.cloud import started_local_aws
 from tests.programs import program
 from tests.waiting import wait_for

@@ -8,7 +8,7 @@ from werkzeug.wrappers import Request, Response
 from clickhouse_byoc.infra.gcp import google
 from clickhouse_byoc.infra.gcp.google import GoogleError, credentials_in, google_in, metadata_host
 from clickhouse_byoc.local.gcp.storage.serving import serve_in_threads
-from tests.control.clouds.worlds import free_port
+from tests.clouds.worlds import free_port
 from tests.local.gcp.stand_ins import StandIns, metadata
 
 

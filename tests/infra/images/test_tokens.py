@@ -16,7 +16,7 @@ from clickhouse_byoc.infra.images.manifest import ImageError
 from clickhouse_byoc.infra.images.reference import parse
 from clickhouse_byoc.infra.images.registry import Repository
 from clickhouse_byoc.local.pki import Authority, write_pair
-from tests.control.kubeconfig.servers import server_tls, serving
+from tests.common.kubeconfig.servers import server_tls, serving
 from tests.infra.images.test_login import docker_config
 
 SCOPES = ["repository:mine/some:pull,push", "repository:other:pull"]

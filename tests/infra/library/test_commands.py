@@ -11,7 +11,7 @@ from clickhouse_byoc import aws
 from clickhouse_byoc.cli import connection
 from clickhouse_byoc.errors import InvalidRequestError
 from clickhouse_byoc.operations.deployments import removal
-from tests.control.cli.conftest import byoc, folder  # noqa: F401 - fixtures
+from tests.cli.conftest import byoc, folder  # noqa: F401 - fixtures
 from tests.infra.library.programs import SMALL, run_program
 
 # ruff: noqa: F811 (fixtures)

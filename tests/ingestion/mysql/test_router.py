@@ -19,11 +19,11 @@ import pytest
 from clickhouse_byoc.contract.ports import MYSQL_PORT, MYSQL_TLS_PORT
 from clickhouse_byoc.ingress.routes import RoutedService
 from clickhouse_byoc.local.debian import libraries_beside
-from tests.control.controller.activator.door import open_door, run
-from tests.control.ingress.mysql_client import ANY_NAME, TRUSTED, ask, log_in
-from tests.control.ingress.proxy import DOMAIN, Proxy, free_address, running_proxy, service
-from tests.control.ingress.test_proxy import header, log_lines
+from tests.controller.activator.door import open_door, run
 from tests.ingestion.mysql.mariadb import PASSWORD, running_mariadb
+from tests.ingress.mysql_client import ANY_NAME, TRUSTED, ask, log_in
+from tests.ingress.proxy import DOMAIN, Proxy, free_address, running_proxy, service
+from tests.ingress.test_proxy import header, log_lines
 from tests.programs import program
 
 USERS = ("ada", "mysql4main", "mysql4big-reports", "mysql4big-reports_looker")

@@ -9,7 +9,7 @@ from typer.testing import CliRunner
 
 from clickhouse_byoc.cli.root import app
 from clickhouse_byoc.operations.cluster import Kind
-from tests.control.cli.conftest import Answer
+from tests.cli.conftest import Answer
 from tests.ingestion.pipes.lab import Document, Lab
 
 

@@ -20,10 +20,10 @@ from clickhouse_byoc.clouds.destination import Destination
 from clickhouse_byoc.local.azure.entra import STORAGE
 from clickhouse_byoc.local.azure.environment import OWNER
 from clickhouse_byoc.permissions.azure.roles import Role
-from tests.control.clouds import test_data_bucket, test_every_cloud
-from tests.control.clouds.test_data_bucket import bucket  # noqa: F401 - a fixture
-from tests.control.clouds.test_every_cloud import LAKE, cloud, now  # noqa: F401 - the same
-from tests.control.clouds.worlds import BUCKET, REGION, World
+from tests.clouds import test_data_bucket, test_every_cloud
+from tests.clouds.test_data_bucket import bucket  # noqa: F401 - a fixture
+from tests.clouds.test_every_cloud import LAKE, cloud, now  # noqa: F401 - the same
+from tests.clouds.worlds import BUCKET, REGION, World
 from tests.local.azure import world as built
 from tests.local.azure.server import RunningAzure, started_local_azure
 from tests.local.azure.world import BODIES, CREDENTIAL, GROUP, IDENTITY, KEY_VAULT, having

@@ -19,12 +19,12 @@ from clickhouse_byoc.local.clickhouse.engine import Engine
 from clickhouse_byoc.warehouses.manifests.replica import config_files
 from clickhouse_byoc.warehouses.server.data_keys import KEYS_FILE, KEYS_FOLDER
 from clickhouse_byoc.warehouses.server.passwords import users_file
-from tests.control.warehouses.samples import MAIN
 from tests.local.clickhouse.documents import SECRETS, write_keeper
 from tests.local.clickhouse.object_stores import NewStore, ObjectStore, s3
 from tests.local.clickhouse.processes import OPERATOR_PASSWORD, Keeper, Server, ended_afterwards
 from tests.local.clickhouse.product_warehouse import PASSWORDS
 from tests.waiting import wait_for
+from tests.warehouses.samples import MAIN
 
 OPERATOR = Login(user="byoc_operator", password=OPERATOR_PASSWORD)
 DATABASES = SqlDatabases(HttpSql())

@@ -14,11 +14,11 @@ from clickhouse_byoc.controller.clickhouse.sql_client import HttpSql, Row
 from clickhouse_byoc.controller.cluster import Login
 from clickhouse_byoc.local.clickhouse.engine import Engine
 from clickhouse_byoc.scaling.time_limits import Limits
-from tests.control.controller.stage import PRIMARY, READER, Stage
-from tests.control.warehouses.samples import LAKE, MAIN
+from tests.controller.stage import PRIMARY, READER, Stage
 from tests.local.clickhouse.processes import OPERATOR_PASSWORD, Server
 from tests.local.clickhouse.product_warehouse import WRITER, product_warehouse
 from tests.waiting import wait_for
+from tests.warehouses.samples import LAKE, MAIN
 
 OPERATOR = Login(user="byoc_operator", password=OPERATOR_PASSWORD)
 SERVICES = {"a": MAIN, "b": MAIN, "c": WRITER}

@@ -19,7 +19,6 @@ from clickhouse_byoc.operations.importing.source import Source
 from clickhouse_byoc.operations.importing.survey import Scope
 from clickhouse_byoc.operations.sql.target import Target
 from clickhouse_byoc.warehouses.server.statements import literal
-from tests.control.warehouses.samples import MAIN
 from tests.local.clickhouse.documents import SECRETS, replication, users_in_folder, write_server
 from tests.local.clickhouse.processes import (
     DEFAULT_PASSWORD,
@@ -29,6 +28,7 @@ from tests.local.clickhouse.processes import (
     ended_afterwards,
 )
 from tests.local.clickhouse.product_warehouse import product_warehouse
+from tests.warehouses.samples import MAIN
 
 USER, PASSWORD = "importer", "s3cret-of'the\\source"
 LOOPBACK = Destination(

@@ -17,7 +17,7 @@ from clickhouse_byoc.contract.ingress import MIGRATIONS, IngressFiles
 from clickhouse_byoc.contract.ports import HTTPS_PORT, NATIVE_TLS_PORT
 from clickhouse_byoc.ingress.directory import Replica
 from clickhouse_byoc.ingress.translator.server import Translator
-from tests.control.ingress.proxy import AUTHORITY, DOMAIN, Proxy, running_proxy, service
+from tests.ingress.proxy import AUTHORITY, DOMAIN, Proxy, running_proxy, service
 from tests.local.clickhouse.processes import DEFAULT_PASSWORD, QueryError, Server
 from tests.local.clickhouse.product_warehouse import SERVICES
 

@@ -32,9 +32,9 @@ from clickhouse_byoc.clouds.gcp.data_bucket import GcsBucket
 from clickhouse_byoc.clouds.gcp.servers import EMULATOR, gcs_servers
 from clickhouse_byoc.contract.model import Deployment, Warehouse
 from clickhouse_byoc.warehouses.manifests.signer import FOLDER, signer_containers
-from tests.control.warehouses.samples import DEPLOYMENT
 from tests.local.azure.storage import OWNER, Storage, storage
 from tests.local.gcp import stand_ins as google
+from tests.warehouses.samples import DEPLOYMENT
 
 REGION = "eu-central-1"
 CREDENTIALS = {"AWS_ACCESS_KEY_ID": "testing", "AWS_SECRET_ACCESS_KEY": "testing"}

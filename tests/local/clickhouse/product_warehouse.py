@@ -15,10 +15,10 @@ from clickhouse_byoc.warehouses.manifests.own_config import SETTINGS_PATH
 from clickhouse_byoc.warehouses.manifests.replica import config_files
 from clickhouse_byoc.warehouses.server.passwords import Accepted, users_file
 from clickhouse_byoc.warehouses.server.statements import create_default
-from tests.control.warehouses.samples import DEPLOYMENT, LAKE, MAIN, READER
 from tests.local.clickhouse.documents import SECRETS, write_keeper
 from tests.local.clickhouse.processes import OPERATOR_PASSWORD, Keeper, Server, ended_afterwards
 from tests.waiting import wait_for
+from tests.warehouses.samples import DEPLOYMENT, LAKE, MAIN, READER
 
 WRITER = replace(READER, name="writer", access=Access.READ_WRITE)
 SERVICES = {"a": MAIN, "b": MAIN, "c": WRITER}

@@ -16,7 +16,7 @@ from pathlib import Path
 import pytest
 
 from tests.client_tools import client_tools
-from tests.control.ingress.proxy import DOMAIN
+from tests.ingress.proxy import DOMAIN
 from tests.local.clickhouse.ingress import running_ingress
 from tests.local.clickhouse.processes import DEFAULT_PASSWORD, QueryError
 from tests.local.clickhouse.product_warehouse import product_warehouse

@@ -7,12 +7,12 @@ import pytest
 
 from clickhouse_byoc.controller.clickhouse.replica_inventory import ReplicaInventory
 from clickhouse_byoc.operations.verification.checks import resize
-from tests.control.warehouses.samples import MAIN
 from tests.local.clickhouse.bucket_warehouse import DATABASES, OPERATOR, peer
 from tests.local.clickhouse.processes import QueryError, Server
 from tests.local.clickhouse.product_warehouse import product_warehouse
 from tests.local.clickhouse.test_service_queries import shapes
 from tests.waiting import wait_for
+from tests.warehouses.samples import MAIN
 
 LATE = {"async_insert_use_adaptive_busy_timeout": 0, "async_insert_busy_timeout_max_ms": 600_000}
 

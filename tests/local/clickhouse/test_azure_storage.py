@@ -25,7 +25,6 @@ from clickhouse_byoc.local.clickhouse.engine import Engine
 from clickhouse_byoc.operations.verification.checks.storage import GENERATED_ROWS_QUERY, checksum_of
 from clickhouse_byoc.warehouses.backups.statements import OPERATION, SELF_CONTAINED
 from clickhouse_byoc.warehouses.backups.storage import backup_place
-from tests.control.warehouses.samples import LAKE
 from tests.guides import code_blocks, section
 from tests.local.azure.storage import KEY
 from tests.local.clickhouse.bucket_warehouse import BucketWarehouse, bucket_warehouse
@@ -41,6 +40,7 @@ from tests.local.clickhouse.object_stores import (
 from tests.local.clickhouse.processes import METRICS_PORT, QueryError, Server
 from tests.local.clickhouse.test_seeding import ask, content, first_replica, referenced
 from tests.waiting import wait_for
+from tests.warehouses.samples import LAKE
 
 WAREHOUSE = replace(
     LAKE, disk=Disk.OBJECT_STORAGE, encryption=Encryption(made=1), writes_packed_parts=True

@@ -17,10 +17,10 @@ from clickhouse_byoc.local.clickhouse.engine import Engine
 from clickhouse_byoc.warehouses.backups.storage import allowed_disks, places
 from clickhouse_byoc.warehouses.server.config import tables
 from clickhouse_byoc.warehouses.server.xml_document import xml_document
-from tests.control.warehouses.samples import DEPLOYMENT, LAKE, MAIN
 from tests.local.clickhouse.documents import SECRETS, write_server
 from tests.local.clickhouse.processes import QueryError, Server, ended_afterwards
 from tests.local.clickhouse.two_warehouses import CREDENTIALS, REGION
+from tests.warehouses.samples import DEPLOYMENT, LAKE, MAIN
 
 WAREHOUSE = replace(LAKE, disk=Disk.VOLUME, backup=BackupPlan())
 DENIED = b"<Error><Code>AccessDenied</Code><Message>Access Denied</Message></Error>"

@@ -22,7 +22,6 @@ from clickhouse_byoc.warehouses.loss import statements
 from clickhouse_byoc.warehouses.loss.record import Reports, with_reports
 from clickhouse_byoc.warehouses.loss.restoration import attachments
 from clickhouse_byoc.warehouses.server.write_check import Cause
-from tests.control.warehouses.samples import LAKE
 from tests.local.clickhouse.bucket_warehouse import (
     OPERATOR,
     BucketWarehouse,
@@ -30,6 +29,7 @@ from tests.local.clickhouse.bucket_warehouse import (
     peer,
 )
 from tests.waiting import wait_for
+from tests.warehouses.samples import LAKE
 
 CODES = {403: "AccessDenied", 503: "SlowDown"}
 START = datetime(2026, 1, 5, tzinfo=UTC)

@@ -19,7 +19,6 @@ from clickhouse_byoc.controller.clickhouse.sql_client import SqlError
 from clickhouse_byoc.local.clickhouse.engine import Engine
 from clickhouse_byoc.warehouses.backups.statements import SELF_CONTAINED
 from clickhouse_byoc.warehouses.backups.storage import backup_place
-from tests.control.warehouses.samples import LAKE
 from tests.local.clickhouse.bucket_warehouse import (
     DATABASES,
     OPERATOR,
@@ -31,6 +30,7 @@ from tests.local.clickhouse.object_stores import blob, s3
 from tests.local.clickhouse.processes import Server
 from tests.local.clickhouse.test_seeding import first_replica, leave, seeding
 from tests.waiting import wait_for
+from tests.warehouses.samples import LAKE
 
 PLAIN = replace(LAKE, disk=Disk.OBJECT_STORAGE, uid="c011ec70")
 ENCRYPTED = replace(PLAIN, uid="c011ec71", encryption=Encryption(made=1), writes_packed_parts=True)

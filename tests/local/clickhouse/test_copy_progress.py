@@ -14,10 +14,10 @@ from clickhouse_byoc.scaling.copying import Progress
 from clickhouse_byoc.scaling.replicas import PodPhase, ReplicaSeen
 from clickhouse_byoc.scaling.time_limits import Limits
 from clickhouse_byoc.warehouses.server import statements
-from tests.control.warehouses.samples import LAKE
 from tests.local.clickhouse.processes import Server
 from tests.local.clickhouse.test_recovery import DATABASES, LOGIN, peer, probe, run
 from tests.waiting import wait_for
+from tests.warehouses.samples import LAKE
 
 LIMITS = replace(Limits(), synced_delay=timedelta(seconds=2))
 MB = 10**6

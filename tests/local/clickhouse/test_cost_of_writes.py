@@ -16,7 +16,6 @@ from clickhouse_byoc.contract.warehouse_spec import Disk
 from clickhouse_byoc.controller.clickhouse.sql_client import HttpSql
 from clickhouse_byoc.controller.health.late_mutations import set_thresholds, unfinished_mutations
 from clickhouse_byoc.costs.activity import COUNTERS
-from tests.control.warehouses.samples import LAKE, MAIN, READER
 from tests.local.clickhouse.bucket_warehouse import (
     DATABASES,
     OPERATOR,
@@ -27,6 +26,7 @@ from tests.local.clickhouse.bucket_warehouse import (
 from tests.local.clickhouse.object_stores import Traffic, s3
 from tests.local.clickhouse.processes import Server
 from tests.waiting import wait_for
+from tests.warehouses.samples import LAKE, MAIN, READER
 
 PACKED = replace(LAKE, disk=Disk.OBJECT_STORAGE, writes_packed_parts=True)
 TRAFFIC = Traffic()

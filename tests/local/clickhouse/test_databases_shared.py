@@ -15,10 +15,10 @@ from clickhouse_byoc.controller.cluster import Login, Peer
 from clickhouse_byoc.local.clickhouse.engine import Engine
 from clickhouse_byoc.scaling.database_catalog import Catalog
 from clickhouse_byoc.warehouses.server import statements
-from tests.control.warehouses.samples import LAKE, MAIN, READER
 from tests.local.clickhouse.processes import OPERATOR_PASSWORD, Server
 from tests.local.clickhouse.product_warehouse import product_warehouse
 from tests.waiting import wait_for
+from tests.warehouses.samples import LAKE, MAIN, READER
 
 LOGIN = Login(user="byoc_operator", password=OPERATOR_PASSWORD)
 SHOP = (

@@ -28,9 +28,9 @@ from clickhouse_byoc.warehouses.server.config import system_logs
 from clickhouse_byoc.warehouses.server.data_keys import DataKey
 from clickhouse_byoc.warehouses.server.storage_profiles import POLICY, storage_configuration
 from clickhouse_byoc.warehouses.server.xml_document import xml_document
-from tests.control.warehouses.samples import DEPLOYMENT, LAKE, MAIN
 from tests.local.clickhouse.documents import SECRETS, write_server
 from tests.local.clickhouse.processes import OPERATOR_PASSWORD, Server, ended_afterwards
+from tests.warehouses.samples import DEPLOYMENT, LAKE, MAIN
 
 REGION = "eu-central-1"
 PLAINTEXT = "a sentence that nobody else may read"

@@ -11,11 +11,11 @@ from clickhouse_byoc.controller.clickhouse.sql_client import HttpSql
 from clickhouse_byoc.controller.cluster import Peer
 from clickhouse_byoc.operations.services.discard import loss_from
 from clickhouse_byoc.warehouses.server.inventory_statements import TABLES, parts_awaited_from
-from tests.control.warehouses.samples import LAKE, MAIN
 from tests.local.clickhouse.controlled_warehouse import OPERATOR
 from tests.local.clickhouse.processes import QueryError, Server
 from tests.local.clickhouse.product_warehouse import product_warehouse
 from tests.waiting import wait_for
+from tests.warehouses.samples import LAKE, MAIN
 
 SQL = replace(HttpSql(), query_timeout=HttpSql().query_timeout * 6)
 DATABASES = SqlDatabases(SQL)

@@ -18,7 +18,6 @@ from clickhouse_byoc.local.clickhouse.engine import Engine
 from clickhouse_byoc.warehouses.backups.storage import allowed_disks, backup_place
 from clickhouse_byoc.warehouses.server.storage_profiles import POLICY, storage_configuration
 from clickhouse_byoc.warehouses.server.xml_document import xml_document
-from tests.control.warehouses.samples import DEPLOYMENT, LAKE, MAIN
 from tests.local.clickhouse.documents import SECRETS, write_server
 from tests.local.clickhouse.processes import (
     OPERATOR_PASSWORD,
@@ -27,6 +26,7 @@ from tests.local.clickhouse.processes import (
     ended_afterwards,
 )
 from tests.local.gcp.stand_ins import StandIns, metadata, storage
+from tests.warehouses.samples import DEPLOYMENT, LAKE, MAIN
 
 WAREHOUSE = replace(LAKE, disk=Disk.OBJECT_STORAGE, backup=BackupPlan(), writes_packed_parts=True)
 USER = "roles/storage.objectUser"

@@ -9,13 +9,13 @@ from clickhouse_byoc.local.clickhouse.engine import Engine, EngineKind
 from clickhouse_byoc.local.kubelet.network.names import Record
 from clickhouse_byoc.local.kubelet.network.names_service import Names
 from clickhouse_byoc.sql.databases import on_all_replicas
-from tests.control.warehouses.samples import LAKE, MAIN
 from tests.local.clickhouse.bucket_warehouse import DATABASES, OPERATOR, peer
 from tests.local.clickhouse.processes import Server, ended_afterwards
 from tests.local.clickhouse.product_warehouse import product_server, product_warehouse
 from tests.local.kubelet.documents import pod
 from tests.programs import program
 from tests.waiting import wait_for
+from tests.warehouses.samples import LAKE, MAIN
 
 WITHOUT_ADDRESS = """
 import sys

@@ -14,11 +14,11 @@ from clickhouse_byoc.local.clickhouse.engine import Engine
 from clickhouse_byoc.local.clickhouse.keeper import read_settings
 from clickhouse_byoc.local.clickhouse.server_config import ConfigError, load
 from clickhouse_byoc.warehouses.keeper.config import READY_PATH, ROOT, keeper_config, keeper_host
-from tests.control.warehouses.samples import LAKE
 from tests.local.clickhouse.conftest import make_keepers, start_keepers
 from tests.local.clickhouse.documents import write_keeper
 from tests.local.clickhouse.processes import Keeper, ended_afterwards, text_of
 from tests.waiting import wait_for
+from tests.warehouses.samples import LAKE
 
 ENV = {"POD_IP": "127.0.0.9", "KEEPER_SERVER_ID": "2"}
 HOSTS = ["keeper-1.peers", "keeper-2.peers", "keeper-3.peers"]

@@ -16,9 +16,9 @@ from clickhouse_byoc.operations.pod_logs import LogQuery
 from clickhouse_byoc.operations.sql.console import Console, ConsoleRole
 from clickhouse_byoc.operations.sql.target import Target
 from clickhouse_byoc.warehouses.server.credentials import sha256
-from tests.control.operations.test_log_store import VIEW
 from tests.local.clickhouse.collected import AGENT_PASSWORD, Kube, agent_of, manager_of, pod_log
 from tests.local.clickhouse.processes import OPERATOR_PASSWORD, QueryError, Server
+from tests.operations.test_log_store import VIEW
 from tests.waiting import wait_for
 
 REPLICA = "main-primary-b1c2d3-0"

@@ -16,10 +16,10 @@ from clickhouse_byoc.infra.log_store import VOLUME_GIB
 from clickhouse_byoc.local.clickhouse.engine import Engine
 from clickhouse_byoc.warehouses.server.storage_profiles import POLICY, storage_configuration
 from clickhouse_byoc.warehouses.server.xml_document import xml_document
-from tests.control.warehouses.samples import DEPLOYMENT, LAKE, MAIN
 from tests.local.clickhouse.collected import Kube, manager_of
 from tests.local.clickhouse.documents import SECRETS, write_server
 from tests.local.clickhouse.processes import QueryError, Server, ended_afterwards
+from tests.warehouses.samples import DEPLOYMENT, LAKE, MAIN
 
 REGION, BUCKET = "us-east-1", "stored-logs"
 KEY = {"aws_access_key_id": "testing", "aws_secret_access_key": "testing"}

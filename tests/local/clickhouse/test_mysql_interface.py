@@ -15,12 +15,12 @@ import pytest
 
 from clickhouse_byoc.local.clickhouse.engine import Engine, EngineKind
 from clickhouse_byoc.warehouses.server.passwords import Accepted, users_file
-from tests.control.ingress.mysql_client import ask, log_in
-from tests.control.ingress.proxy import DOMAIN, Proxy, running_proxy, service
-from tests.control.warehouses.samples import MAIN, READER
+from tests.ingress.mysql_client import ask, log_in
+from tests.ingress.proxy import DOMAIN, Proxy, running_proxy, service
 from tests.local.clickhouse.processes import DEFAULT_PASSWORD, QueryError, Server
 from tests.local.clickhouse.product_warehouse import PASSWORDS, product_warehouse
 from tests.waiting import wait_for
+from tests.warehouses.samples import MAIN, READER
 
 SERVICES = {"main": replace(MAIN, mysql=True), "reader": replace(READER, name="reader", mysql=True)}
 REFUSED = (QueryError, pymysql.Error)

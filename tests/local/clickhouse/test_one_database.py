@@ -19,7 +19,7 @@ from clickhouse_byoc.contract.ports import HTTPS_PORT
 from clickhouse_byoc.ingress.translator import syncing
 from clickhouse_byoc.warehouses.server.idle_statements import FLUSH, activity
 from clickhouse_byoc.warehouses.server.statements import create_database
-from tests.control.ingress.proxy import DOMAIN, read_all
+from tests.ingress.proxy import DOMAIN, read_all
 from tests.local.clickhouse.ingress import running_ingress
 from tests.local.clickhouse.processes import DEFAULT_PASSWORD, OPERATOR_PASSWORD, QueryError
 from tests.local.clickhouse.product_warehouse import product_warehouse

@@ -39,12 +39,12 @@ from clickhouse_byoc.warehouses.backups.storage import (
     backup_place,
 )
 from clickhouse_byoc.warehouses.server.xml_document import xml_document
-from tests.control.warehouses.samples import DEPLOYMENT, LAKE
 from tests.guides import code_blocks, section
 from tests.local.aws.cloud import CUSTOMER, REGION, Key, LocalAws, started_local_aws
 from tests.local.aws.iam.control import control
 from tests.local.clickhouse.documents import SECRETS, users_in_folder, write_server
 from tests.local.clickhouse.processes import QueryError, Server, ended_afterwards
+from tests.warehouses.samples import DEPLOYMENT, LAKE
 
 (WITH_ROLE,) = code_blocks(section("own-buckets.md", "On AWS: a role"), "sql")
 KEY_GUIDE = section("own-buckets.md", "On Google Cloud: an HMAC key")

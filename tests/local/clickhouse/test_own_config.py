@@ -18,9 +18,9 @@ from clickhouse_byoc.warehouses.manifests.parts import DATA_FOLDER
 from clickhouse_byoc.warehouses.server.replica_config import Layer, replica_config
 from clickhouse_byoc.warehouses.server.start_error import start_error
 from clickhouse_byoc.warehouses.server.statements import create_default
-from tests.control.warehouses.samples import LAKE, MAIN
 from tests.local.clickhouse.processes import OPERATOR_PASSWORD, QueryError, Server, ended_afterwards
 from tests.local.clickhouse.product_warehouse import product_server, product_warehouse
+from tests.warehouses.samples import LAKE, MAIN
 
 AUTHORITY = Authority.create()
 FILES = {

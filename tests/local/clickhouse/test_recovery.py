@@ -13,9 +13,9 @@ from clickhouse_byoc.controller.clickhouse.sql_client import HttpSql
 from clickhouse_byoc.controller.cluster import Login, Peer
 from clickhouse_byoc.scaling.replicas import Probe
 from clickhouse_byoc.warehouses.server import sharing_statements, statements
-from tests.control.warehouses.samples import LAKE
 from tests.local.clickhouse.processes import OPERATOR_PASSWORD, Server
 from tests.waiting import wait_for
+from tests.warehouses.samples import LAKE
 
 LOGIN = Login(user="byoc_operator", password=OPERATOR_PASSWORD)
 DATABASES = SqlDatabases(HttpSql())

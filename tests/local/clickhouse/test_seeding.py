@@ -44,7 +44,6 @@ from clickhouse_byoc.seeding.volume import VERSION_FILE, Volume
 from clickhouse_byoc.warehouses.backups.statements import SELF_CONTAINED
 from clickhouse_byoc.warehouses.backups.storage import backup_place
 from clickhouse_byoc.warehouses.server.statements import create_database, identifier, literal
-from tests.control.warehouses.samples import LAKE, MAIN, READER
 from tests.local.clickhouse.bucket_warehouse import (
     DATABASES,
     OPERATOR,
@@ -55,6 +54,7 @@ from tests.local.clickhouse.bucket_warehouse import (
 from tests.local.clickhouse.object_stores import blob, s3
 from tests.local.clickhouse.processes import OPERATOR_PASSWORD, QueryError, Server
 from tests.waiting import wait_for
+from tests.warehouses.samples import LAKE, MAIN, READER
 
 IN_BUCKET = replace(LAKE, disk=Disk.OBJECT_STORAGE)
 PACKED = replace(IN_BUCKET, writes_packed_parts=True)

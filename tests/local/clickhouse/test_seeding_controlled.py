@@ -17,14 +17,14 @@ from clickhouse_byoc.contract.names import GROUP, REPLICA_LABEL
 from clickhouse_byoc.contract.warehouse_spec import Disk
 from clickhouse_byoc.controller.clickhouse.databases.sql_databases import SqlDatabases
 from clickhouse_byoc.local.clickhouse.engine import Engine
-from tests.control.controller.memory_kube import condition
-from tests.control.controller.memory_seeds import has_unpacker
-from tests.control.controller.stage import PRIMARY, READER, Stage
-from tests.control.warehouses import samples
+from tests.controller.memory_kube import condition
+from tests.controller.memory_seeds import has_unpacker
+from tests.controller.stage import PRIMARY, READER, Stage
 from tests.local.clickhouse.bucket_warehouse import BucketWarehouse, bucket_warehouse
 from tests.local.clickhouse.controlled_warehouse import AT_ONCE, LIMITS, Controlled
 from tests.local.clickhouse.processes import OPERATOR_PASSWORD, Server
 from tests.waiting import wait_for
+from tests.warehouses import samples
 
 LAKE = replace(samples.LAKE, disk=Disk.OBJECT_STORAGE)
 MAX_INSERTS = 15

@@ -18,10 +18,10 @@ from clickhouse_byoc.operations.verification.results import Status
 from clickhouse_byoc.operations.verification.scratch import Answer
 from clickhouse_byoc.warehouses.backups.storage import backup_place
 from clickhouse_byoc.warehouses.server.statements import literal
-from tests.control.warehouses.samples import LAKE
 from tests.local.clickhouse.bucket_warehouse import BucketWarehouse, bucket_warehouse
 from tests.local.clickhouse.object_stores import blob, gcs, s3
 from tests.local.clickhouse.processes import HTTP_PORT, QueryError, Server
+from tests.warehouses.samples import LAKE
 
 WAREHOUSE = replace(LAKE, disk=Disk.OBJECT_STORAGE)
 OTHER = "ch-s3-pond-99999999"

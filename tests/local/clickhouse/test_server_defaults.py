@@ -8,11 +8,11 @@ import pytest
 
 from clickhouse_byoc.contract.query_settings import QUERY_SETTINGS
 from clickhouse_byoc.controller.databases import ProbeRefusedError
-from tests.control.warehouses.samples import LAKE, with_own_settings
 from tests.local.clickhouse.bucket_warehouse import DATABASES, OPERATOR, peer
 from tests.local.clickhouse.processes import QueryError, Server
 from tests.local.clickhouse.product_warehouse import WRITER, product_warehouse
 from tests.waiting import wait_for
+from tests.warehouses.samples import LAKE, with_own_settings
 
 SERVER_LIMIT, USER_LIMIT = 6, 5
 LIFTED = {"max_concurrent_queries_for_all_users": 0}

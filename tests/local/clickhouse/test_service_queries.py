@@ -17,8 +17,8 @@ from clickhouse_byoc.operations.services.query_shapes import Order, QueryShape
 from clickhouse_byoc.operations.sql.reading import read_rows
 from clickhouse_byoc.operations.sql.target import Target
 from clickhouse_byoc.warehouses.server.query_log_statements import SHAPES
-from tests.control.warehouses.samples import LAKE
 from tests.local.clickhouse.processes import OPERATOR_PASSWORD, QueryError, Server
+from tests.warehouses.samples import LAKE
 
 LOGIN = Login(user=OPERATOR_USER, password=OPERATOR_PASSWORD)
 

@@ -8,9 +8,9 @@ from pathlib import Path
 import pytest
 
 from clickhouse_byoc.local.clickhouse.engine import Engine
-from tests.control.warehouses.samples import MAIN, READER
 from tests.local.clickhouse.processes import OPERATOR_PASSWORD, QueryError
 from tests.local.clickhouse.product_warehouse import product_warehouse
+from tests.warehouses.samples import MAIN, READER
 
 SAFE = replace(MAIN, zone_safe_inserts=True, settings=(("wait_for_async_insert", False),))
 

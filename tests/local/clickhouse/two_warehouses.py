@@ -27,8 +27,7 @@ from clickhouse_byoc.local.clickhouse.engine import Engine
 from clickhouse_byoc.warehouses.backups.storage import allowed_disks
 from clickhouse_byoc.warehouses.server.storage_profiles import POLICY, storage_configuration
 from clickhouse_byoc.warehouses.server.xml_document import xml_document
-from tests.control.controller.stage import PRIMARY, SMALL, Stage
-from tests.control.warehouses.samples import MAIN
+from tests.controller.stage import PRIMARY, SMALL, Stage
 from tests.local.clickhouse.documents import (
     DEFAULT_DATABASE,
     SECRETS,
@@ -43,6 +42,7 @@ from tests.local.clickhouse.processes import (
     ended_afterwards,
 )
 from tests.waiting import wait_for
+from tests.warehouses.samples import MAIN
 
 REGION, BUCKET = "eu-central-1", "backups"
 CREDENTIALS = {

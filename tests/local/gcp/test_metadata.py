@@ -11,7 +11,7 @@ from google.auth import jwt
 
 from clickhouse_byoc.clouds.gcp import identity_check
 from clickhouse_byoc.local.gcp.metadata.identity import PodAccount
-from tests.control.clouds.worlds import free_port
+from tests.clouds.worlds import free_port
 from tests.local.gcp.stand_ins import StandIns, metadata
 
 BOUND, DIRECT, UNBOUND, UNKNOWN = (f"127.203.9.{number}" for number in range(1, 5))

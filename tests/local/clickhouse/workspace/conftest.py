@@ -24,11 +24,11 @@ from clickhouse_byoc.server.clusters.clusters import KnownService
 from clickhouse_byoc.server.database.tables.infrastructure import Infrastructure
 from clickhouse_byoc.server.services.service_document import service_document
 from tests.browser import launch_chromium
-from tests.control.server.conftest import Api, api, cheap_hashes, empty_database  # noqa: F401
-from tests.control.server.console.chromium.visits import signed_in
 from tests.local.clickhouse.documents import SECRETS, write_server
 from tests.local.clickhouse.processes import DEFAULT_PASSWORD, HTTP_PORT, Server, ended_afterwards
 from tests.local.clickhouse.workspace.workspace import Workspace
+from tests.server.conftest import Api, api, cheap_hashes, empty_database  # noqa: F401
+from tests.server.console.chromium.visits import signed_in
 
 SERVICE = UUID(int=7)
 DOCUMENT = {

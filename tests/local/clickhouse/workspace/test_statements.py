@@ -4,9 +4,9 @@ import json
 
 from playwright.sync_api import expect
 
-from tests.control.server.console.chromium.inspection import browser_errors
 from tests.local.clickhouse.processes import Server
 from tests.local.clickhouse.workspace.workspace import Workspace
+from tests.server.console.chromium.inspection import browser_errors
 from tests.waiting import wait_for
 
 VALUES = {

@@ -2,8 +2,8 @@
 
 from playwright.sync_api import expect
 
-from tests.control.server.console.chromium.inspection import findings_in_view
 from tests.local.clickhouse.workspace.workspace import Workspace
+from tests.server.console.chromium.inspection import findings_in_view
 
 
 def save(workspace: Workspace, name: str) -> None:

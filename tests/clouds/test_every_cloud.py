@@ -1,0 +1,134 @@
+"""What the programs in the cluster expect from every cloud."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator
+from dataclasses import replace
+from datetime import UTC, datetime
+
+import pytest
+
+from clickhouse_byoc.clouds.cloud import Cloud, find_cloud
+from clickhouse_byoc.clouds.data_keys import DataKeyError
+from clickhouse_byoc.clouds.destination import Destination, TelemetryError
+from clickhouse_byoc.clouds.key_opener import KeyUnavailableError
+from clickhouse_byoc.clouds.object_store import StoreError
+from clickhouse_byoc.contract.backup_plan import Place
+from tests.clouds.worlds import BUCKET, REGION, WORLDS, World
+
+PLACE = Place(bucket=BUCKET, prefix="lake/backups/")
+MISSING = Place(bucket="acme.another", prefix="lake/")
+LAKE, POND = {"warehouse": "lake", "deployment": "acme"}, {"warehouse": "pond"}
+MANIFEST = b"<config>\r\n\x00\xff</config>\r\n" * 1000
+
+
+@pytest.fixture(scope="module", params=WORLDS)
+def world(request: pytest.FixtureRequest) -> Iterator[World]:
+    with pytest.MonkeyPatch.context() as monkeypatch, WORLDS[request.param](monkeypatch) as made:
+        yield made
+
+
+@pytest.fixture
+def cloud(world: World) -> Cloud:
+    return find_cloud(world.name)
+
+
+def test_a_backup_is_read_and_erased(world: World, cloud: Cloud) -> None:
+    store = cloud.backup_store()
+    world.put("lake/backups/b-1/.backup", MANIFEST)
+    world.put("lake/backups/b-1/ä b%2F/?x#1", b"part")
+    world.put("lake/backups/b-10/.backup", b"another backup")
+    assert store.size(PLACE, {}, "b-1/.backup") == len(MANIFEST)
+    assert store.size(PLACE, {}, "b-2/.backup") is None
+    assert b"".join(store.read(PLACE, {}, "b-1/.backup")) == MANIFEST
+    while not store.erase(PLACE, {}, "b-1"):
+        pass
+    assert world.names() == {"lake/backups/b-10/.backup"}
+
+
+def test_a_file_is_written_and_folders_are_listed(world: World, cloud: Cloud) -> None:
+    store, place = cloud.backup_store(), replace(PLACE, prefix="pond/backups/")
+    for path in ("a-1/1/.backup", "a-1/backup.json", "a-2/backup.json", "b-1/1/x", "a-file"):
+        store.put(place, {}, path, b"first")
+    store.put(place, {}, "a-1/backup.json", b"second")
+    assert b"".join(store.read(place, {}, "a-1/backup.json")) == b"second"
+    assert store.folders(place, {}, "") == ["a-1", "a-2", "b-1"]
+    assert store.folders(place, {}, "a-") == ["a-1", "a-2"]
+    assert store.folders(place, {}, "c") == []
+    with pytest.raises(StoreError, match="could not list"):
+        store.folders(MISSING, {}, "")
+
+
+def test_more_objects_than_one_request_deletes(world: World, cloud: Cloud) -> None:
+    for number in range(5):
+        world.put(f"lake/backups/many/{number}", b"")
+    assert cloud.backup_store().erase(PLACE, {}, "many")
+    assert not any("/many/" in name for name in world.names())
+
+
+@pytest.mark.parametrize("folder", ["", "/"])
+def test_a_whole_bucket_is_never_erased(cloud: Cloud, folder: str) -> None:
+    with pytest.raises(StoreError, match="no folder given"):
+        cloud.backup_store().erase(PLACE, {}, folder)
+
+
+def test_a_failure_names_the_bucket(cloud: Cloud) -> None:
+    store = cloud.backup_store()
+    with pytest.raises(StoreError, match=r"could not read .*acme.another/lake/b-1"):
+        list(store.read(MISSING, {}, "b-1"))
+    with pytest.raises(StoreError, match=r"could not delete .*acme.another/lake/b-1/"):
+        store.erase(MISSING, {}, "b-1")
+
+
+def test_data_keys_open_only_in_their_context(world: World, cloud: Cloud) -> None:
+    keys, opener = cloud.data_keys(now), cloud.key_opener(REGION, world.opener)
+    one, two = (keys.make(number, world.new_key(), LAKE) for number in (1, 2))
+    plain = opener.open(one, LAKE)
+    assert len(plain) == 32
+    assert opener.open(two, LAKE) != plain
+    with pytest.raises(KeyUnavailableError, match=r"could not decrypt data key 1"):
+        opener.open(one, POND)
+
+
+def test_another_kms_key_protects_the_same_data_key(world: World, cloud: Cloud) -> None:
+    keys, opener = cloud.data_keys(now), cloud.key_opener(REGION, world.opener)
+    made = keys.make(1, world.new_key(), LAKE)
+    again = keys.rewrap(made, world.new_key(), LAKE)
+    assert again.kms_key_arn != made.kms_key_arn
+    assert opener.open(again, LAKE) == opener.open(made, LAKE)
+
+
+def test_a_disabled_key_is_a_problem(world: World, cloud: Cloud) -> None:
+    key = world.new_key()
+    assert cloud.data_keys(now).problem(key) == ""
+    world.disable(key)
+    assert cloud.data_keys(now).problem(key).lower() == f"{key} is disabled".lower()
+    missing = key[:-1] + "x"
+    assert missing in cloud.data_keys(now).problem(missing)
+    with pytest.raises(DataKeyError, match="create data key 1"):
+        cloud.data_keys(now).make(1, missing, LAKE)
+
+
+def test_usage_is_written_and_read_again(world: World, cloud: Cloud) -> None:
+    store = cloud.usage_store(Destination(name=BUCKET, region=REGION), "usage/")
+    assert store.read("12.json") is None
+    for text in ('{"hour": 12}', '{"hour": "zwölf"}'):
+        store.write("12.json", text)
+        assert store.read("12.json") == text
+    assert "usage/12.json" in world.names()
+    gone = cloud.usage_store(Destination(name="acme.another", region=REGION), "")
+    with pytest.raises(TelemetryError, match=r"acme\.another"):
+        gone.write("12.json", "{}")
+
+
+def test_the_state_arrives_in_the_queue(world: World, cloud: Cloud) -> None:
+    cloud.state_sender(Destination(name=world.queue, region=REGION))('{"schema": 1}')
+    assert [json.loads(message) for message in world.messages()] == [{"schema": 1}]
+    gone = Destination(name=world.queue.replace("state", "gone"), region=REGION)
+    with pytest.raises(TelemetryError, match=r"could not be sent to .*gone"):
+        cloud.state_sender(gone)("{}")
+
+
+def now() -> datetime:
+    return datetime.now(UTC)

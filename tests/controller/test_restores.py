@@ -1,0 +1,152 @@
+"""What a restore leaves inactive, and how its services report it, pass by pass in memory."""
+
+from typing import Any
+
+import pytest
+
+from clickhouse_byoc.contract.names import ACTIVATE, GROUP
+from tests.controller.api_view import api_service
+from tests.controller.stage import PRIMARY, SMALL, Stage
+from tests.controller.test_backups import ask, fill_pond, finish, restored, status
+
+QUEUE = b"CREATE TABLE sales.clicks (`n` UInt8) ENGINE = Kafka('hunter2@broker', 't', 'g', 'CSV')"
+
+
+@pytest.fixture(scope="module")
+def backed_up() -> Stage:
+    stage = Stage().warehouse_with(main=PRIMARY).run_until_running("main")
+    stage.backup_sql.store.files = {"metadata/sales/clicks.sql": QUEUE}
+    ask(stage, "first")
+    return finish(stage, "first")
+
+
+@pytest.fixture
+def lake(backed_up: Stage) -> Stage:
+    return backed_up.copy()
+
+
+def until(stage: Stage, phase: str) -> None:
+    stage.run(lambda: restored(stage).get("phase") == phase)
+    stage.one_round()
+
+
+def condition(stage: Stage, name: str, kind: str, of: str) -> dict[str, Any]:
+    return next((c for c in stage.status(name, kind)["conditions"] if c["type"] == of), {})
+
+
+def activate(stage: Stage, request: str) -> dict[str, Any]:
+    change = {"metadata": {"annotations": {ACTIVATE: request}}}
+    stage.kube.patch(f"{GROUP}/Warehouse", "clickhouse", "pond", change)
+    stage.run(lambda: restored(stage).get("activationSeen") == request)
+    stage.one_round()
+    return restored(stage)
+
+
+def test_no_service_is_running_before_the_data_is_complete(lake: Stage) -> None:
+    lake.backup_sql.takes = 1000
+    fill_pond(lake, backup="first")
+    secondary = {"warehouse": "pond", "role": "secondary", "replicas": 1, "memory": SMALL}
+    lake.kube.person_makes("Service", "side", secondary)
+    lake.run(lambda: restored(lake).get("sent") and len(lake.serving("side")) == 1)
+    lake.one_round()
+    for name in ("pool", "side"):
+        shown = api_service(lake, name)
+        assert (lake.status(name)["phase"], shown["state"]) == ("Creating", "provisioning")
+        assert shown["progress"]["reason"] == "Restoring"
+        assert shown["restore"]["state"] == "in_progress"
+        ready = condition(lake, name, "Service", "Ready")
+        assert (ready["status"], ready["reason"]) == ("False", "Restoring")
+    lake.backup_sql.operations = dict.fromkeys(lake.backup_sql.operations, 0)
+    lake.backup_sql.takes = 1
+    lake.run_until_running("pool")
+    assert restored(lake)["phase"] == "Done"
+    shown = api_service(lake, "pool")
+    assert (shown["state"], shown["restore"]["state"]) == ("running", "done")
+    assert shown["restore"]["message"] == restored(lake)["message"] != ""
+
+
+def test_a_statement_that_is_always_rejected_ends_the_restore(lake: Stage) -> None:
+    lake.backup_sql.refusal = "Code: 48. Not supported"
+    fill_pond(lake, backup="first")
+    until(lake, "Failed")
+    assert restored(lake)["message"] == "Code: 48. Not supported"
+    assert lake.status("pool")["phase"] == "Degraded"
+    assert condition(lake, "pool", "Service", "Ready")["reason"] == "RestoreFailed"
+    shown = api_service(lake, "pool")
+    assert (shown["state"], shown["progress"]["failed"]) == ("failed", True)
+    assert shown["progress"]["message"].endswith("Code: 48. Not supported")
+
+
+def test_nothing_is_created_from_a_backup_whose_definitions_cannot_be_read(lake: Stage) -> None:
+    lake.backup_sql.store.denied = True
+    fill_pond(lake, backup="first")
+    until(lake, "Failed")
+    assert "access denied" in restored(lake)["message"]
+    assert [each for each in lake.backup_sql.sent if each.startswith("restore")] == []
+
+
+def test_inactive_objects_are_shown_until_they_are_activated(lake: Stage) -> None:
+    fill_pond(lake, backup="first")
+    until(lake, "Done")
+    for name, kind in (("pond", "Warehouse"), ("pool", "Service")):
+        message = condition(lake, name, kind, "Activated")["message"]
+        assert "`byoc backup activate pond`" in message
+        assert "sales.clicks (Kafka)" in message
+        assert "hunter2" not in str(lake.status(name, kind))
+    assert lake.backup_sql.activated == []
+    lake.backup_sql.store.objects.clear()  # the backup has expired
+    assert activate(lake, "1")["inactiveCount"] == 0
+    assert lake.backup_sql.activated == ["sales.clicks"]
+    assert not condition(lake, "pool", "Service", "Activated")
+
+
+def test_an_activation_that_failed_is_only_repeated_on_request(lake: Stage) -> None:
+    fill_pond(lake, backup="first")
+    until(lake, "Done")
+    lake.backup_sql.refusal = "no such named collection"
+    assert activate(lake, "1")["activationError"] == "no such named collection"
+    lake.backup_sql.refusal = ""
+    lake.one_round()
+    assert lake.backup_sql.activated == []
+    assert not activate(lake, "2").get("activationError")
+
+
+def test_a_drill_is_never_activated(lake: Stage) -> None:
+    fill_pond(lake, backup="first", drill=True)
+    until(lake, "Done")
+    assert "drill" in activate(lake, "1")["activationError"]
+    assert lake.backup_sql.activated == []
+
+
+def test_a_backup_says_that_it_lacks_the_inactive_definitions(lake: Stage) -> None:
+    fill_pond(lake, backup="first")
+    until(lake, "Done")
+    ask(lake, "second", warehouse="pond")
+    finish(lake, "second")
+    assert "wait for activation" in status(lake, "second")["notIncluded"][0]
+
+
+def test_a_backup_that_cannot_be_checked_is_not_called_good(lake: Stage) -> None:
+    lake.backup_sql.store.denied = True
+    ask(lake, "second")
+    lake.run(lambda: status(lake, "second").get("phase") == "Incomplete")
+    assert "could not be checked" in status(lake, "second")["message"]
+
+
+def test_an_update_after_the_parts_were_chosen_does_not_spoil_a_backup(lake: Stage) -> None:
+    lake.backup_sql.takes = 5
+    ask(lake, "second")
+    lake.run(lambda: status(lake, "second").get("files"))
+    lake.backup_sql.changing_tables = ("default.orders",)
+    finish(lake, "second")
+
+
+def test_a_restore_names_mutations_that_the_record_of_its_backup_does_not(lake: Stage) -> None:
+    """As in a backup of an earlier release, or of another cluster."""
+    objects, name = lake.backup_sql.store.objects, "data/default/orders/mutations/1.txt"
+    [manifest] = [key for key in objects if key.endswith("/.backup")]
+    objects[manifest] += f"<file><name>{name}</name><size>1</size></file>".encode()
+    objects[manifest.replace(".backup", name)] = b"block number: 1\ncommands: (DELETE WHERE 1)"
+    fill_pond(lake, backup="first")
+    until(lake, "Done")
+    assert restored(lake)["notRestored"] == ["unfinished mutations or updates of default.orders"]

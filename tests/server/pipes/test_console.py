@@ -1,0 +1,62 @@
+"""The console's pages of pipes."""
+
+from __future__ import annotations
+
+import pytest
+from sqlalchemy import update
+
+from clickhouse_byoc.contract.pipes.model import Column
+from clickhouse_byoc.server.database.tables.infrastructure import Infrastructure
+from tests.server.console.conftest import signed_in
+from tests.server.pipes.conftest import Site
+
+pytestmark = pytest.mark.cluster
+
+FILES = {"name": "Events", "url": "s3://acme-events/*.json", "table": "events", "user": "ID"}
+
+
+def test_a_pipe_gets_the_columns_of_the_preview_as_edited(site: Site, fake_discovery: None) -> None:
+    browser = signed_in(site.api)
+    browser.open(f"/services/{site.service_id}/pipes/new")
+    page = browser.press("Preview columns", **FILES, secret="hunter2")
+    assert "<b>first</b>" in page.text
+    assert "hunter2" not in browser.response.text
+    assert site.pipes() == []
+    page = browser.press("Create pipe", secret="hunter2", column_type=["UInt32", ""])
+    [pipe] = site.pipes()
+    assert pipe.destination.columns == (Column(name="id", type="UInt32"),)
+    assert site.credentials(pipe) == {"access_key_id": "ID", "secret_access_key": "hunter2"}
+    site.report(pipe, phase="Running", badFiles=[{"path": "b.json", "error": "Cannot parse"}])
+    assert "b.json : Cannot parse" in browser.reload().text
+    assert "stopping" in browser.press("Stop pipe").text
+    assert "no pipes yet" in browser.press("Delete").text
+
+
+def test_a_role_is_offered_only_on_aws(site: Site) -> None:
+    browser = signed_in(site.api)
+    assert "IAM role" in browser.open(f"/services/{site.service_id}/pipes/new").text
+    with site.api.plane.database.write() as session:
+        session.execute(update(Infrastructure).values(cloud_provider="azure"))
+    assert "IAM role" not in browser.reload().text
+
+
+def test_a_refused_source_keeps_the_form_and_names_the_key(site: Site) -> None:
+    browser = signed_in(site.api)
+    browser.open(f"/services/{site.service_id}/pipes/new?source=kafka")
+    typed = {"brokers": "198.51.100.1:9092", "topics": "orders", "user": "u", "secret": "hunter2"}
+    assert "byoc:destinations" in browser.press("Preview columns", **typed).text
+    assert "198.51.100.1:9092" in browser.page.form_with("Create pipe")[0].values["brokers"]
+
+
+def test_a_database_pipe_takes_tables_and_a_password_as_typed(site: Site) -> None:
+    browser = signed_in(site.api)
+    browser.open(f"/services/{site.service_id}/pipes/new?source=postgres")
+    typed = {"host": "192.0.2.7", "source_database": "shop", "tables": "orders, sales.items"}
+    browser.press(
+        "Create pipe", name="Shop", tls="unverified", **typed, user="u", secret=" spaced "
+    )
+    [pipe] = site.pipes()
+    tables = [(each.schema, each.table) for each in pipe.source.tables]
+    assert (pipe.source.tls, pipe.source.verify) == (True, False)
+    assert tables == [("public", "orders"), ("sales", "items")]
+    assert site.credentials(pipe)["password"] == " spaced "

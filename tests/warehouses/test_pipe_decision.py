@@ -1,0 +1,165 @@
+"""The next step of a pipe, and which errors stop it."""
+
+import json
+from dataclasses import replace
+from datetime import UTC, datetime, timedelta
+
+import pytest
+
+from clickhouse_byoc.contract.pipes.objects import pipe_from
+from clickhouse_byoc.contract.pipes.status import Figures, PipeStatus
+from clickhouse_byoc.contract.pipes.status import PipePhase as Phase
+from clickhouse_byoc.contract.service_spec import Access, Desired
+from clickhouse_byoc.warehouses.pipes import files, kafka
+from clickhouse_byoc.warehouses.pipes.connection import bucket_connection, without_credentials
+from clickhouse_byoc.warehouses.pipes.decision import (
+    FIGURES_INTERVAL,
+    decide,
+    find_obstacle,
+    next_status,
+)
+from clickhouse_byoc.warehouses.pipes.decision import PipeAction as Action
+from clickhouse_byoc.warehouses.pipes.failures import find_failure
+from clickhouse_byoc.warehouses.pipes.reading import Problem, Reading
+from tests.warehouses.samples import LAKE, MAIN
+
+NOW = datetime(2026, 1, 5, tzinfo=UTC)
+SOURCE = {"brokers": ["broker:9092"], "topics": ["events"], "authentication": "PLAIN"}
+NEW = pipe_from({"spec": {"service": "main", "source": {"kafka": SOURCE}}})
+RUNNING, FAILED, COMPLETED = (
+    replace(NEW, status=PipeStatus(phase=phase, observed_generation=1))
+    for phase in (Phase.RUNNING, Phase.FAILED, Phase.COMPLETED)
+)
+HALTED, READS = Reading(halted=True), Reading(in_place=True)
+WHY = Problem(reason="Why", message="")
+
+CASES = {
+    "new": (NEW, HALTED, Action.START, Phase.PROVISIONING),
+    "no partitions yet": (NEW, replace(READS, starting=WHY), Action.WAIT, Phase.PROVISIONING),
+    "reads": (NEW, READS, Action.WAIT, Phase.RUNNING),
+    "a replica joins": (RUNNING, Reading(), Action.START, Phase.RUNNING),
+    "edited": (replace(RUNNING, generation=2), Reading(), Action.START, Phase.PROVISIONING),
+    "trouble": (RUNNING, replace(READS, trouble=WHY), Action.WAIT, Phase.DEGRADED),
+    "failure": (RUNNING, replace(READS, failure=WHY, complete=True), Action.HALT, Phase.FAILED),
+    "stays failed": (FAILED, HALTED, Action.WAIT, Phase.FAILED),
+    "failed, and a replica still reads": (FAILED, READS, Action.HALT, Phase.FAILED),
+    "failed and edited": (replace(FAILED, generation=2), HALTED, Action.START, Phase.PROVISIONING),
+    "complete": (RUNNING, replace(READS, complete=True), Action.HALT, Phase.COMPLETED),
+    "completed and edited": (
+        replace(COMPLETED, generation=2),
+        HALTED,
+        Action.WAIT,
+        Phase.COMPLETED,
+    ),
+    "stopping": (replace(RUNNING, stop_wanted=True), READS, Action.HALT, Phase.STOPPING),
+    "stopped": (replace(RUNNING, stop_wanted=True), HALTED, Action.WAIT, Phase.STOPPED),
+    "deleted while it reads": (replace(RUNNING, deleting=True), READS, Action.HALT, Phase.DELETING),
+    "deleted": (replace(FAILED, deleting=True), HALTED, Action.REMOVE, Phase.DELETING),
+}
+
+
+@pytest.mark.parametrize(("pipe", "reading", "action", "phase"), CASES.values(), ids=CASES.keys())
+def test_decision(pipe, reading, action, phase):
+    decision = decide(pipe, None, reading)
+    assert (decision.action, decision.phase) == (action, phase)
+
+
+@pytest.mark.parametrize(
+    ("service", "keys", "reason"),
+    [
+        (None, ["username", "password"], "NoService"),
+        (replace(MAIN, deleting=True), ["username", "password"], "NoService"),
+        (replace(MAIN, access=Access.READ_ONLY), ["username", "password"], "ReadOnlyService"),
+        (replace(MAIN, desired=Desired.STOPPED), ["username", "password"], "ServiceStopped"),
+        (MAIN, ["username"], "NoCredentials"),
+    ],
+)
+def test_an_obstacle_halts_the_pipe(service, keys, reason):
+    decision = decide(RUNNING, find_obstacle(RUNNING, service, LAKE, keys, serves=True), READS)
+    assert (decision.action, decision.phase, decision.reason) == (Action.HALT, "Degraded", reason)
+
+
+def test_figures_alone_are_written_at_intervals():
+    def after(pipe, rows, now):
+        reading = replace(READS, figures=Figures(rows_per_minute=rows))
+        return replace(pipe, status=next_status(pipe, decide(pipe, None, reading), reading, now))
+
+    first = after(NEW, 1, NOW)
+    assert after(first, 2, NOW + FIGURES_INTERVAL - timedelta(seconds=1)) == first
+    assert after(first, 1, NOW + timedelta(days=1)) == first
+    assert after(first, 2, NOW + FIGURES_INTERVAL).status.figures.rows_per_minute == 2
+
+
+def error(view: str, code: str) -> str:
+    return f"Code: 1. DB::Exception: No: while pushing to view {view} (uuid). ({code}) (version 1)"
+
+
+OURS, THEIRS = "_byoc_pipes.a__rows", "default.totals"
+
+
+@pytest.mark.parametrize(
+    ("errors", "reason"),
+    [
+        (2 * [error(THEIRS, "ILLEGAL_DIVISION")], None),
+        (3 * [error(THEIRS, "ILLEGAL_DIVISION")], "ViewFailed"),
+        (3 * [error(THEIRS, "TOO_MANY_PARTS")], "ViewFailed"),
+        (9 * [error(THEIRS, "KEEPER_EXCEPTION")], None),
+        (9 * [error(OURS, "TOO_MANY_PARTS")], None),
+        (3 * [error(OURS, "VIOLATED_CONSTRAINT")], "InsertFailed"),
+        (9 * ["1/1 brokers are down"], None),
+    ],
+)
+def test_which_errors_stop_a_pipe(errors, reason):
+    failure = find_failure(errors)
+    assert (failure and failure.reason) == reason
+
+
+def test_errors_of_a_broker_count_only_while_nothing_is_read():
+    errors = ((9, "Connection refused"), (8, "1/1 brokers are down"))
+    cut_off = kafka.Consumer(partitions=2, errors=errors)
+    assert kafka.find_trouble([cut_off]).message == "Connection refused"
+    assert kafka.find_trouble([replace(cut_off, connected=True)]) is None
+
+
+def test_a_bucket_is_never_read_with_the_identity_of_the_server():
+    def connection(**more):
+        bucket = {"url": "s3://a/*", "format": "CSV"} | more
+        source = pipe_from({"spec": {"service": "main", "source": {"bucket": bucket}}}).source
+        return bucket_connection(source, {}, "uid")
+
+    assert connection()["no_sign_request"] == "1"
+    with_role = connection(authentication="IAM_ROLE", iamRole="arn")
+    assert (with_role["role_arn"], with_role["external_id"]) == ("arn", "uid")
+
+
+def test_credentials_are_hidden_as_servers_quote_them():
+    text = r"it's/a secret, 'it\'s/a secret', it%27s%2Fa%20secret, user loader"
+    credentials = {"password": "it's/a secret", "username": "loader"}
+    assert without_credentials(text, credentials) == "[hidden], '[hidden]', [hidden], user loader"
+
+
+def attempt(key: str, error: str, retries: int = files.MAX_ATTEMPTS) -> bytes:
+    return json.dumps({"file_path": key, "last_exception": error, "retries": retries}).encode()
+
+
+def test_only_a_file_that_is_at_fault_is_given_up():
+    unparsed = "Cannot parse (in file/uri bucket/bad.csv): x. (INCORRECT_DATA)"
+    retried = {
+        "1": attempt("bad.csv", unparsed),
+        "2": attempt("in its batch.csv", unparsed),
+        "3": attempt("bad.csv", unparsed, files.MAX_ATTEMPTS - 1),
+        "4": attempt("cut.csv", "Reset (in file/uri bucket/cut.csv): x. (S3_ERROR)"),
+    }
+    assert list(files.hopeless_files(files.Progress(retried=retried))) == ["1"]
+
+
+def test_a_deleted_file_does_not_count_for_one_that_waits():
+    listing = {"listed": 2, "contents": 2, "ages": [[1, 50], [2, 40]], "folders": [], "newest": ""}
+    found = files.count_files(listing, files.Progress(loaded=["1", "9"], loaded_count=2), 2)
+    assert (found.loaded, found.waiting, found.oldest_waiting_s) == (1, 1, 40)
+
+
+def test_loaded_files_do_not_fill_keeper():
+    most = 2 * files.MAX_FILES_PER_GIB
+    assert files.keeper_overflow(files.Progress(loaded_count=most), 2) is None
+    assert files.keeper_overflow(files.Progress(loaded_count=most + 1), 2).reason == "TooManyFiles"
