@@ -32,7 +32,7 @@ from clickhouse_byoc.server.database.tables.infrastructure import (
     InfrastructureState,
 )
 from clickhouse_byoc.server.database.upgrade import upgrade
-from clickhouse_byoc.server.identity.founding import bootstrap_organization
+from clickhouse_byoc.server.identity.bootstrap import bootstrap_organization
 from clickhouse_byoc.server.provisioning.workers import Workers
 from clickhouse_byoc.server.settings import RateLimit, Settings
 

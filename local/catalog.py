@@ -342,7 +342,7 @@ NODE = Tool(
     ),
 )
 AZURITE = Tool(name="azurite", sources=(NpmPackage(name="azurite", version="3.37.0", node=NODE),))
-"""Azurite is never taken from PATH: local/azure/storage/behind_door.js needs this version."""
+"""Azurite is never taken from PATH: local/azure/storage/behind_gateway.js needs this version."""
 AZURERM = Tool(
     name="terraform-provider-azurerm",
     sources=(

@@ -16,8 +16,8 @@ from clickhouse_byoc.clouds.cloud import DEFAULT, find_cloud
 from clickhouse_byoc.contract import names
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.keeper_ensemble import Standing, first_members
-from clickhouse_byoc.contract.moments import moment_text
 from clickhouse_byoc.contract.objects import deployment_from, service_from, warehouse_from
+from clickhouse_byoc.contract.timestamps import format_timestamp
 from clickhouse_byoc.controller.__main__ import now
 from clickhouse_byoc.controller.kubernetes.client import KubeClient
 from clickhouse_byoc.controller.kubernetes.server_passwords import ServerPasswords
@@ -97,7 +97,7 @@ class Preloader:
 
 def notes_of_serving_replica() -> dict[str, str]:
     """The controller would recheck databases that were recorded before the pod started."""
-    moment = moment_text(now() + timedelta(seconds=1))
+    moment = format_timestamp(now() + timedelta(seconds=1))
     return {
         names.SERVED_AT: moment,
         names.ADMITTED_AT: moment,

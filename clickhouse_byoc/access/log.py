@@ -4,7 +4,7 @@ from datetime import datetime, timedelta
 
 from clickhouse_byoc.access.decision import CONTROLLER, AccessDecision
 from clickhouse_byoc.contract.access_request import AccessRequest, Event, Phase, State
-from clickhouse_byoc.contract.moments import moment_text
+from clickhouse_byoc.contract.timestamps import format_timestamp
 
 TEXT_BY_PHASE = {
     Phase.APPROVED: "approved it",
@@ -55,7 +55,7 @@ def describe_state(state: State) -> str:
 
 
 def describe_credentials(state: State, *, again: bool) -> str:
-    until = moment_text(state.credentials_until or state.expires_at or datetime.max)
+    until = format_timestamp(state.credentials_until or state.expires_at or datetime.max)
     return f"{'renewed' if again else 'issued'} credentials, valid until {until}"
 
 

@@ -44,9 +44,9 @@ def event_facts(event: Document) -> dict[str, Any]:
 
 
 def event_row(event: Document) -> tuple[str, ...]:
-    from clickhouse_byoc.contract.moments import optional_moment
+    from clickhouse_byoc.contract.timestamps import parse_optional_timestamp
 
     facts = event_facts(event)
     count = f" (x{facts['count']})" if facts["count"] > 1 else ""
-    when = age(optional_moment(facts["time"]))
+    when = age(parse_optional_timestamp(facts["time"]))
     return (when, facts["type"], facts["object"], facts["reason"], facts["message"] + count)

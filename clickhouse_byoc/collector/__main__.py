@@ -15,8 +15,8 @@ from clickhouse_byoc.collector.layout import Layout
 from clickhouse_byoc.collector.sweep import SweepOrder, sweep
 from clickhouse_byoc.collector.volume import read_references, store_list
 from clickhouse_byoc.common.cluster_error import ClusterError
-from clickhouse_byoc.contract.moments import moment_from
 from clickhouse_byoc.contract.storage import report_document
+from clickhouse_byoc.contract.timestamps import parse_timestamp
 
 
 def main(argv: Sequence[str]) -> int:
@@ -61,7 +61,7 @@ def parse_arguments(argv: Sequence[str]) -> argparse.Namespace:
     sweeping.add_argument("--list", action="append", required=True)
     sweeping.add_argument("--resting", action="append", default=[])
     sweeping.add_argument("--replica", action="append", default=[])
-    sweeping.add_argument("--started-at", type=moment_from, required=True)
+    sweeping.add_argument("--started-at", type=parse_timestamp, required=True)
     sweeping.add_argument("--delete", action="store_true")
     return parser.parse_args(argv)
 

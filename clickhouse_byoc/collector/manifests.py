@@ -3,8 +3,8 @@
 from clickhouse_byoc.collector.layout import layout_of
 from clickhouse_byoc.collector.plan import ListOrder, Order, order_id
 from clickhouse_byoc.contract.model import Deployment, Warehouse
-from clickhouse_byoc.contract.moments import moment_text
 from clickhouse_byoc.contract.names import APP_LABEL, POOL_LABEL, WAREHOUSE_LABEL
+from clickhouse_byoc.contract.timestamps import format_timestamp
 from clickhouse_byoc.warehouses.manifests.hosting import adapt_pod
 from clickhouse_byoc.warehouses.manifests.identity_check import awaiting_identity, identity_labels
 from clickhouse_byoc.warehouses.manifests.parts import (
@@ -91,7 +91,7 @@ def order_arguments(order: Order) -> list[str]:
         return ["list", f"--name={order.name}", f"--volume={VOLUME_FOLDER}"]
     return [
         "sweep",
-        f"--started-at={moment_text(order.started_at)}",
+        f"--started-at={format_timestamp(order.started_at)}",
         *(f"--list={name}" for name in order.lists),
         *(f"--resting={name}" for name in order.resting),
         *(f"--replica={rid}" for rid in order.replicas),

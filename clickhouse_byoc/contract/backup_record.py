@@ -11,10 +11,6 @@ from clickhouse_byoc.contract.backup import (
 )
 from clickhouse_byoc.contract.documents import Document, ReadOnlyDocument
 from clickhouse_byoc.contract.metadata import metadata_fields
-from clickhouse_byoc.contract.moments import (
-    moment_text,
-    optional_moment,
-)
 from clickhouse_byoc.contract.names import (
     API_VERSION,
     ERASE_FILES,
@@ -24,6 +20,10 @@ from clickhouse_byoc.contract.names import (
     WAREHOUSE_LABEL,
 )
 from clickhouse_byoc.contract.schemas.records import read_fields, write
+from clickhouse_byoc.contract.timestamps import (
+    format_timestamp,
+    parse_optional_timestamp,
+)
 from clickhouse_byoc.contract.unreadable import parser
 
 
@@ -43,7 +43,7 @@ def backup_from(document: ReadOnlyDocument) -> Backup:
     return Backup(
         **known,
         **read_fields(BackupSpec, document["spec"]),
-        deleted_at=optional_moment(meta.get("deletionTimestamp")),
+        deleted_at=parse_optional_timestamp(meta.get("deletionTimestamp")),
         keep_files=KEEP_FILES in notes,
         erase_files=ERASE_FILES in notes,
         found_in=notes.get(FOUND_IN, ""),
@@ -67,7 +67,7 @@ def scheduled_backup(warehouse: str, namespace: str, due: datetime) -> dict[str,
     return backup_document(
         f"{warehouse}-{due:%Y%m%d-%H%M}",
         namespace,
-        {"warehouse": warehouse, "trigger": "schedule", "scheduledFor": moment_text(due)},
+        {"warehouse": warehouse, "trigger": "schedule", "scheduledFor": format_timestamp(due)},
     )
 
 

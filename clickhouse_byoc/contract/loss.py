@@ -6,10 +6,10 @@ from datetime import datetime
 from typing import Annotated
 
 from clickhouse_byoc.contract.documents import ReadOnlyDocument
-from clickhouse_byoc.contract.moments import optional_text
 from clickhouse_byoc.contract.names import GROUP
 from clickhouse_byoc.contract.schemas.fields import Field, stored
 from clickhouse_byoc.contract.schemas.records import read
+from clickhouse_byoc.contract.timestamps import format_optional_timestamp
 
 ACKNOWLEDGE_LOSS = f"{GROUP}/acknowledge-loss"
 """Warehouse annotation: the ID of the loss that a user has seen. It does not cover a larger one."""
@@ -74,7 +74,8 @@ class Loss:
     def id(self) -> str:
         """The ID is empty if there is nothing to acknowledge."""
         counts = sorted((table.uuid, table.lost) for table in self.tables if table.lost)
-        text = f"{optional_text(self.since)} {optional_text(self.acknowledged_at)} {counts}"
+        since, acknowledged = map(format_optional_timestamp, (self.since, self.acknowledged_at))
+        text = f"{since} {acknowledged} {counts}"
         return hashlib.sha256(text.encode()).hexdigest()[:12] if counts else ""
 
 

@@ -4,8 +4,8 @@ from dataclasses import dataclass
 from typing import Any
 
 from clickhouse_byoc.contract.documents import DRAFT, ReadOnlyDocument
-from clickhouse_byoc.contract.moments import moment_from
 from clickhouse_byoc.contract.names import FINALIZER
+from clickhouse_byoc.contract.timestamps import parse_timestamp
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -29,5 +29,5 @@ def metadata_fields(document: ReadOnlyDocument) -> dict[str, Any]:
         "generation": meta.get("generation", 1),
         "deleting": "deletionTimestamp" in meta,
         "finalizing": FINALIZER in meta.get("finalizers", ()),
-        "created_at": moment_from(meta["creationTimestamp"]),
+        "created_at": parse_timestamp(meta["creationTimestamp"]),
     }

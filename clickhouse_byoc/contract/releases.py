@@ -8,6 +8,8 @@ from typing import Annotated
 from clickhouse_byoc.contract.scaling import DAYS, WEEKDAYS, Weekday
 from clickhouse_byoc.contract.schemas.fields import Conversion, Field
 
+CLICKHOUSE_VERSION = "26.8.40.7"
+"""A release with long-term support. Only new deployments get it."""
 WINDOW_LENGTH = timedelta(hours=6)
 WINDOW_HOURS = (0, 6, 12, 18)
 WEEK = timedelta(weeks=1)

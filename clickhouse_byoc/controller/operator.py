@@ -26,12 +26,11 @@ from clickhouse_byoc.controller.reconcile.backups import reconcile_backups
 from clickhouse_byoc.controller.reconcile.pipe import reconcile_pipe
 from clickhouse_byoc.controller.reconcile.service import World, reconcile_service
 from clickhouse_byoc.controller.reconcile.warehouse import reconcile_warehouse
-from clickhouse_byoc.controller.work_queue import Lane, WorkQueue
+from clickhouse_byoc.controller.work_queue import MIN_RETRY_DELAY, Lane, WorkQueue, retry_delay
 from clickhouse_byoc.object_cache.object_store import Change
 
 WORKERS: Mapping[Lane, int] = {Lane.REQUEST: 6, Lane.PROGRESS: 12, Lane.ROUTINE: 8}
 """Concurrent passes. Most of their time is spent waiting for the API server or a replica."""
-MIN_RETRY_DELAY, MAX_RETRY_DELAY = timedelta(seconds=1), timedelta(seconds=60)
 MAX_CONSECUTIVE_STEPS = 25
 """After this many consecutive steps, other objects come first."""
 
@@ -142,8 +141,7 @@ class Operator:
     def retry(self, item: WorkItem) -> timedelta:
         failures = self.failures.get(item, 0)
         self.failures[item] = failures + 1
-        doubled: timedelta = MIN_RETRY_DELAY * 2 ** min(failures, 10)
-        return min(doubled, MAX_RETRY_DELAY)
+        return retry_delay(failures)
 
     def throttle(self, item: WorkItem, delay: timedelta | None) -> timedelta | None:
         if delay:

@@ -3,9 +3,11 @@
 import asyncio
 from collections import OrderedDict
 from collections.abc import Hashable
+from datetime import timedelta
 from enum import StrEnum
 from typing import Generic, TypeVar
 
+MIN_RETRY_DELAY, MAX_RETRY_DELAY = timedelta(seconds=1), timedelta(seconds=60)
 T = TypeVar("T", bound=Hashable)
 
 
@@ -69,3 +71,9 @@ class WorkQueue(Generic[T]):
         for lane in Lane:
             if item in self.due[lane]:
                 self.changed[lane].set()
+
+
+def retry_delay(earlier_failures: int) -> timedelta:
+    """Returns how long an item waits after a failed pass."""
+    doubled: timedelta = MIN_RETRY_DELAY * 2 ** min(earlier_failures, 10)
+    return min(doubled, MAX_RETRY_DELAY)

@@ -24,8 +24,8 @@ from clickhouse_byoc.contract.log_store import (
     RETENTION_VARIABLE,
     TABLE,
 )
-from clickhouse_byoc.contract.moments import moment_from
 from clickhouse_byoc.contract.names import LOGS_NAMESPACE, NAMESPACE, SYSTEM_NAMESPACE
+from clickhouse_byoc.contract.timestamps import parse_timestamp
 from clickhouse_byoc.controller.clickhouse.sql_client import HttpSql, Sql, SqlError
 from clickhouse_byoc.controller.cluster import Login
 from clickhouse_byoc.controller.kubernetes.client import ACCESS_REQUEST, KubeClient
@@ -120,7 +120,7 @@ class LogManager:
 
     def new_events(self, operator: Login, now: datetime) -> list[records.Record]:
         [row] = self.sql.rows(operator, ADDRESS, records.NEWEST_EVENT)
-        newest = moment_from(row["newest"]).replace(tzinfo=UTC)
+        newest = parse_timestamp(row["newest"]).replace(tzinfo=UTC)
         events = map(records.event_record, self.kube.stream("Event", EVERYWHERE))
         return records.new_events(filter(None, events), newest, now)
 

@@ -11,7 +11,7 @@ from datetime import datetime, timedelta
 from clickhouse_byoc.common.redaction import redacted
 from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.contract.log_store import AUDIT, EVENT, TABLE
-from clickhouse_byoc.contract.moments import moment_from
+from clickhouse_byoc.contract.timestamps import parse_timestamp
 
 SETTLE_DELAY = timedelta(seconds=5)
 """Younger events wait for the next pass: others of the same second may still follow."""
@@ -65,7 +65,7 @@ def event_record(event: ReadOnlyDocument) -> Record | None:
     times = f" ({count} times)" if count > 1 else ""
     kind, name = about.get("kind", ""), about.get("name", "")
     return Record(
-        time=at if isinstance(at, datetime) else moment_from(at),
+        time=at if isinstance(at, datetime) else parse_timestamp(at),
         source=EVENT,
         namespace=about.get("namespace") or "",
         pod=name if kind == "Pod" else "",
@@ -80,7 +80,7 @@ def access_records(request: ReadOnlyDocument) -> Iterator[Record]:
     meta = request["metadata"]
     for entry in (request.get("status") or {}).get("log") or ():
         yield Record(
-            time=moment_from(entry["at"]),
+            time=parse_timestamp(entry["at"]),
             source=AUDIT,
             namespace=meta["namespace"],
             level="info",

@@ -8,7 +8,7 @@ from datetime import datetime
 from enum import StrEnum
 
 from clickhouse_byoc.contract.image_names import release_of
-from clickhouse_byoc.contract.moments import moment_from, moment_text
+from clickhouse_byoc.contract.timestamps import format_timestamp, parse_timestamp
 
 RESULTS = "seeding-contract"
 """A ConfigMap in the system namespace, with one entry for each pair of versions."""
@@ -70,14 +70,16 @@ def why_untested(pair: Pair, results: Results) -> str:
         if result is None:
             return f"seeding is not tested {pair}: the record of its test is damaged; {test}"
         if result.finding is Finding.FAILED:
-            return f"seeding failed its test {tested} at {moment_text(result.at)}; {test} again"
+            return (
+                f"seeding failed its test {tested} at {format_timestamp(result.at)}; {test} again"
+            )
     if counted or pair.releases in TESTED_RELEASES:
         return ""
     return f"seeding is not tested {pair}; {test}"
 
 
 def result_entry(pair: Pair, result: Result) -> dict[str, str]:
-    text = json.dumps({"result": result.finding.value, "at": moment_text(result.at)})
+    text = json.dumps({"result": result.finding.value, "at": format_timestamp(result.at)})
     return {f"{pair.source}_to_{pair.target}": text}
 
 
@@ -89,6 +91,6 @@ def results_from(entries: Mapping[str, str]) -> Results:
 def result_from(text: str) -> Result | None:
     try:
         entry = json.loads(text)
-        return Result(finding=Finding(entry["result"]), at=moment_from(entry["at"]))
+        return Result(finding=Finding(entry["result"]), at=parse_timestamp(entry["at"]))
     except (ValueError, KeyError, TypeError, AttributeError):
         return None

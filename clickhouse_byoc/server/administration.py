@@ -25,7 +25,7 @@ from clickhouse_byoc.server.database.database import Database
 from clickhouse_byoc.server.database.tables.infrastructure import Infrastructure
 from clickhouse_byoc.server.database.tables.organization import Organization, Person
 from clickhouse_byoc.server.database.upgrade import upgrade
-from clickhouse_byoc.server.identity.founding import (
+from clickhouse_byoc.server.identity.bootstrap import (
     NewKey,
     NewOrganization,
     add_key,

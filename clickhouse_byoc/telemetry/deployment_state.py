@@ -5,9 +5,9 @@ from datetime import datetime
 from typing import Any
 
 from clickhouse_byoc.contract.documents import Document, ReadOnlyDocument
-from clickhouse_byoc.contract.moments import moment_text, optional_text
 from clickhouse_byoc.contract.objects import requested_warehouse, service_from
 from clickhouse_byoc.contract.service_status import service_status_of
+from clickhouse_byoc.contract.timestamps import format_optional_timestamp, format_timestamp
 from clickhouse_byoc.contract.unreadable import parse_readable
 from clickhouse_byoc.contract.warehouse_status import warehouse_status_of
 
@@ -64,7 +64,7 @@ def service_state(document: ReadOnlyDocument) -> dict[str, Any]:
         "memoryGib": status.memory_gib,
         "operation": status.op.state if status.op else "",
         "reason": status.op.reason if status.op else "",
-        "since": optional_text(status.since) or "",
+        "since": format_optional_timestamp(status.since) or "",
     }
 
 
@@ -73,4 +73,4 @@ def by_name(documents: Sequence[ReadOnlyDocument]) -> list[ReadOnlyDocument]:
 
 
 def with_timestamp(state: Mapping[str, Any], now: datetime) -> dict[str, Any]:
-    return {**state, "at": moment_text(now)}
+    return {**state, "at": format_timestamp(now)}

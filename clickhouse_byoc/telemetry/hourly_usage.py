@@ -7,8 +7,8 @@ from typing import Any
 
 from clickhouse_byoc.common.quantity import quantity
 from clickhouse_byoc.contract.documents import ReadOnlyDocument
-from clickhouse_byoc.contract.moments import moment_from, moment_text
 from clickhouse_byoc.contract.names import SERVICE_LABEL, WAREHOUSE_LABEL
+from clickhouse_byoc.contract.timestamps import format_timestamp, parse_timestamp
 
 SCHEMA = 1
 GIB = 1024**3
@@ -130,7 +130,7 @@ def usage_document(usage: HourlyUsage, facts: Mapping[str, str]) -> dict[str, An
         "cloud": facts.get("cloud", ""),
         "region": facts.get("region", ""),
         "account": facts.get("account", ""),
-        "hour": moment_text(usage.hour),
+        "hour": format_timestamp(usage.hour),
         "coveredSeconds": int(usage.covered.total_seconds()),
         "services": [
             {
@@ -155,7 +155,7 @@ def usage_document(usage: HourlyUsage, facts: Mapping[str, str]) -> dict[str, An
 
 def usage_from(document: Mapping[str, Any]) -> HourlyUsage:
     return HourlyUsage(
-        hour=moment_from(document["hour"]),
+        hour=parse_timestamp(document["hour"]),
         covered=timedelta(seconds=document["coveredSeconds"]),
         services={
             (row["warehouse"], row["service"]): Usage(

@@ -4,8 +4,8 @@ from datetime import datetime
 
 from clickhouse_byoc.contract.image_names import image_of, release_of, repository_of, tag_of
 from clickhouse_byoc.contract.model import Deployment, Warehouse, keeper_base, server_base
-from clickhouse_byoc.contract.moments import moment_text
 from clickhouse_byoc.contract.releases import Images
+from clickhouse_byoc.contract.timestamps import format_timestamp
 from clickhouse_byoc.scaling.upgrading import Currency, Upgrade, decide, offered_version
 from clickhouse_byoc.warehouses.lifecycle.status import Condition
 
@@ -60,7 +60,7 @@ def upgrade_condition(
         wanted = wanted_images(deployment, warehouse, now)
         message = (
             f"the upgrade from {changes(upgrade.images, wanted)} waits for the maintenance"
-            f" window, which opens at {moment_text(upgrade.opens_at)}"
+            f" window, which opens at {format_timestamp(upgrade.opens_at)}"
         )
     return Condition(
         type="UpToDate",

@@ -10,6 +10,7 @@ from clickhouse_byoc.components.errors import ConfigError
 from clickhouse_byoc.components.kubernetes.deployment import Deployment
 from clickhouse_byoc.components.kubernetes.names import ImageName
 from clickhouse_byoc.components.kubernetes.release import CONTROL_IMAGE, VERSION
+from clickhouse_byoc.contract.releases import CLICKHOUSE_VERSION
 from clickhouse_byoc.scaling.upgrading import version_key
 
 
@@ -36,8 +37,6 @@ LOCAL_CONTROL = "clickhouse-byoc/control"
 """Name of an image that is in no registry: `byoc image build` creates it, and the local cloud
 provides it."""
 
-CLICKHOUSE_VERSION = "26.8.40.7"
-"""A release with long-term support. Only new deployments get it."""
 
 IMAGES = {
     ImageName.CLICKHOUSE_SERVER: Pinned(

@@ -12,13 +12,9 @@ import pulumi
 import pulumi_kubernetes as k8s
 
 from clickhouse_byoc.components.kubernetes.deployment import Deployment
-from clickhouse_byoc.components.kubernetes.images import (
-    CLICKHOUSE_VERSION,
-    VERSION_LABEL,
-    image,
-    kept_tags,
-)
+from clickhouse_byoc.components.kubernetes.images import VERSION_LABEL, image, kept_tags
 from clickhouse_byoc.components.kubernetes.names import ImageName, Namespace
+from clickhouse_byoc.contract.releases import CLICKHOUSE_VERSION
 
 LABELS = {VERSION_LABEL: CLICKHOUSE_VERSION}
 IGNORED = f"metadata.labels.{VERSION_LABEL}"

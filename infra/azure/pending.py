@@ -7,7 +7,7 @@ from datetime import datetime
 from functools import cache
 from typing import Any
 
-from clickhouse_byoc.contract.moments import optional_moment
+from clickhouse_byoc.contract.timestamps import parse_optional_timestamp
 from clickhouse_byoc.infra.azure.arm import Arm, ArmError, Document
 from clickhouse_byoc.infra.azure.subscription import Subscription
 from clickhouse_byoc.infra.config.azure.stack import AzureStackConfig
@@ -179,5 +179,7 @@ def earlier_stack(
 def creation_times(arm: Arm, group: str) -> dict[str, datetime]:
     """The keys are lower-case IDs. Most resource types do not report their own creation time."""
     listed = arm.items(f"{group}/resources", {"$expand": "createdTime"})
-    moments = ((each["id"].lower(), optional_moment(each.get("createdTime"))) for each in listed)
+    moments = (
+        (each["id"].lower(), parse_optional_timestamp(each.get("createdTime"))) for each in listed
+    )
     return {id_: moment for id_, moment in moments if moment}

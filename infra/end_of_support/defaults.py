@@ -10,8 +10,9 @@ from collections.abc import Iterator
 from datetime import date, timedelta
 
 from clickhouse_byoc.components.aws.eks_releases import CHECKED, minor, today
-from clickhouse_byoc.components.kubernetes.images import CLICKHOUSE_VERSION, IMAGES
+from clickhouse_byoc.components.kubernetes.images import IMAGES
 from clickhouse_byoc.components.kubernetes.names import ImageName
+from clickhouse_byoc.contract.releases import CLICKHOUSE_VERSION
 from clickhouse_byoc.infra.config.azure.cluster import ClusterConfig as AzureClusterConfig
 from clickhouse_byoc.infra.config.cluster import NEW_CLUSTERS
 from clickhouse_byoc.infra.end_of_support import dates

@@ -47,7 +47,7 @@ async def serve(
     tls = ensure_certificates(addresses.ca_file.parent, address)
     async with AsyncExitStack() as stack:
         if azurite:
-            from clickhouse_byoc.local.azure.storage.door import serve_storage
+            from clickhouse_byoc.local.azure.storage.gateway import serve_storage
 
             folder = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="azurite-")))
             gate, port = StoreGate(store=azure.store, entra=azure.entra), addresses.storage_port

@@ -37,14 +37,14 @@ def storage(cloud: Cloud, args: argparse.Namespace) -> AbstractContextManager[ob
     if args.storage_port is None:
         return nullcontext()
     from clickhouse_byoc.local.gcp.storage.access import StoredBuckets
-    from clickhouse_byoc.local.gcp.storage.door import StorageApplication
+    from clickhouse_byoc.local.gcp.storage.gateway import StorageApplication
     from clickhouse_byoc.local.gcp.storage.serving import serve_in_threads
 
     api_url = f"http://{args.address}:{args.port}"
-    door = StorageApplication(
+    gateway = StorageApplication(
         StoredBuckets(cloud.store), lambda token: member_of(token, cloud.store.clock()), api_url
     )
-    return serve_in_threads(door, args.address, args.storage_port)
+    return serve_in_threads(gateway, args.address, args.storage_port)
 
 
 def arguments() -> argparse.ArgumentParser:

@@ -6,8 +6,8 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from datetime import UTC, datetime, timedelta
 from typing import Any
 
-from clickhouse_byoc.contract.moments import moment_text
 from clickhouse_byoc.contract.names import API_VERSION, GROUP
+from clickhouse_byoc.contract.timestamps import format_timestamp
 from clickhouse_byoc.controller.kubernetes.cached_fields import TRIM_BY_KIND
 from clickhouse_byoc.controller.kubernetes.client import (
     KubeClient,
@@ -113,7 +113,7 @@ class MemoryKube(KubeClient):
         if document is None:
             return
         if document["metadata"].get("finalizers"):
-            document["metadata"].setdefault("deletionTimestamp", moment_text(self.now))
+            document["metadata"].setdefault("deletionTimestamp", format_timestamp(self.now))
         else:
             self.forget((kind, namespace, name))
 
@@ -164,7 +164,7 @@ class MemoryKube(KubeClient):
         meta.setdefault("uid", f"uid-{next(self.numbers)}")
         meta.setdefault("generation", 1)
         meta.setdefault("resourceVersion", "1")
-        meta.setdefault("creationTimestamp", moment_text(self.now))
+        meta.setdefault("creationTimestamp", format_timestamp(self.now))
         self.documents[self.identity(made)] = made
 
     def forget(self, identity: tuple[str, str, str]) -> None:
@@ -208,7 +208,7 @@ class MemoryKube(KubeClient):
         if "deletionTimestamp" in meta:
             del self.documents[key]
         else:
-            meta["deletionTimestamp"] = moment_text(self.now)
+            meta["deletionTimestamp"] = format_timestamp(self.now)
 
     def advance(self, name: str, made_by: dict[str, Any]) -> None:
         namespace = made_by["metadata"]["namespace"]
@@ -264,7 +264,7 @@ def pod_names(made_by: dict[str, Any]) -> list[str]:
 
 
 def condition(kind: str, status: str, now: datetime, **more: str) -> dict[str, str]:
-    return {"type": kind, "status": status, "lastTransitionTime": moment_text(now)} | more
+    return {"type": kind, "status": status, "lastTransitionTime": format_timestamp(now)} | more
 
 
 def merge(document: dict[str, Any], change: Mapping[str, Any]) -> None:

@@ -7,9 +7,9 @@ from typing import Any
 import pytest
 from prometheus_client import CollectorRegistry
 
-from clickhouse_byoc.contract.moments import moment_text
 from clickhouse_byoc.contract.names import GROUP
 from clickhouse_byoc.contract.scaling import Mode
+from clickhouse_byoc.contract.timestamps import format_timestamp
 from clickhouse_byoc.controller.autoscaler.autoscaler import Autoscaler
 from clickhouse_byoc.controller.autoscaler.load_history import LoadHistory
 from clickhouse_byoc.controller.autoscaler.metrics import AutoscalerMetrics
@@ -303,7 +303,7 @@ def test_a_rule_of_the_schedule_is_written_although_others_write() -> None:
 def test_a_pod_killed_for_want_of_memory_makes_its_service_larger() -> None:
     scene = Scene()
     scene.load(2.0)
-    killed = {"reason": "OOMKilled", "finishedAt": moment_text(NOW - timedelta(minutes=3))}
+    killed = {"reason": "OOMKilled", "finishedAt": format_timestamp(NOW - timedelta(minutes=3))}
     scene.kube.put(
         {
             "apiVersion": "v1",
@@ -340,9 +340,9 @@ def test_a_failed_operation_rests() -> None:
         "id": "1",
         "state": "Failed",
         "target": {"replicas": 3, "memoryGib": 32, "specHash": "x"},
-        "since": moment_text(NOW),
-        "started": moment_text(NOW),
-        "finished": moment_text(NOW),
+        "since": format_timestamp(NOW),
+        "started": format_timestamp(NOW),
+        "finished": format_timestamp(NOW),
         "reason": "NoCapacity",
         "failures": 1,
     }
@@ -473,9 +473,9 @@ def test_what_was_used_before_new_replicas_served_adds_no_more_of_them() -> None
         "id": "1",
         "state": "Done",
         "target": {"replicas": 5, "memoryGib": 16, "specHash": "x"},
-        "since": moment_text(NOW),
-        "started": moment_text(NOW),
-        "finished": moment_text(NOW + timedelta(minutes=8)),
+        "since": format_timestamp(NOW),
+        "started": format_timestamp(NOW),
+        "finished": format_timestamp(NOW + timedelta(minutes=8)),
         "reason": "Steady",
     }
     scene.runs(4, op=op)

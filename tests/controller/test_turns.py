@@ -3,7 +3,8 @@
 from typing import Any, cast
 
 from clickhouse_byoc.controller.kubernetes.change_mapper import WorkItem, WorkKind
-from clickhouse_byoc.controller.operator import MIN_RETRY_DELAY, Operator
+from clickhouse_byoc.controller.operator import Operator
+from clickhouse_byoc.controller.work_queue import MIN_RETRY_DELAY
 
 
 def test_a_pass_is_put_off_until_the_lease_is_held() -> None:

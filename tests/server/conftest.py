@@ -24,7 +24,7 @@ from clickhouse_byoc.server.database.tables.infrastructure import (
 )
 from clickhouse_byoc.server.database.tables.organization import Activity
 from clickhouse_byoc.server.database.upgrade import upgrade
-from clickhouse_byoc.server.identity.founding import NewOrganization, bootstrap_organization
+from clickhouse_byoc.server.identity.bootstrap import NewOrganization, bootstrap_organization
 from clickhouse_byoc.server.provisioning.workers import Workers
 from clickhouse_byoc.server.settings import RateLimit, Settings
 from tests.server.conformity.activity_types import activity_types

@@ -23,7 +23,7 @@ from sqlalchemy.exc import OperationalError
 from clickhouse_byoc.local.instance import port_is_free
 from clickhouse_byoc.server.administration import create_organization
 from clickhouse_byoc.server.database.database import Database
-from clickhouse_byoc.server.identity.founding import NewOrganization
+from clickhouse_byoc.server.identity.bootstrap import NewOrganization
 from tests.server.conftest import PASSWORD
 from tests.server.postgres import new_database
 from tests.waiting import wait_for

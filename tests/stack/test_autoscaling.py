@@ -21,7 +21,7 @@ from lightkube.resources.core_v1 import Pod
 from lightkube.types import PatchType
 
 from clickhouse_byoc.common.prometheus import Prometheus
-from clickhouse_byoc.contract.moments import moment_text
+from clickhouse_byoc.contract.timestamps import format_timestamp
 from clickhouse_byoc.controller.autoscaler.samples import CPU, fetch
 from tests.genuine_prometheus import prometheus_with
 from tests.stack.checkout import Checkout
@@ -92,8 +92,8 @@ def kill_for_want_of_memory(sizing: Sizing) -> None:
     ended = {
         "exitCode": 137,
         "reason": "OOMKilled",
-        "finishedAt": moment_text(BEGIN),
-        "startedAt": moment_text(BEGIN - HOUR),
+        "finishedAt": format_timestamp(BEGIN),
+        "startedAt": format_timestamp(BEGIN - HOUR),
     }
     told = container.to_dict() | {"lastState": {"terminated": ended}}
     sizing.stack.kube().patch(

@@ -16,7 +16,7 @@ from clickhouse_byoc.cli.server.password import read_password
 
 if TYPE_CHECKING:
     from clickhouse_byoc.server.database.database import Database
-    from clickhouse_byoc.server.identity.founding import NewKey
+    from clickhouse_byoc.server.identity.bootstrap import NewKey
     from clickhouse_byoc.server.settings import Settings
 
 app = typer.Typer(

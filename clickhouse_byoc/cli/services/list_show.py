@@ -58,7 +58,7 @@ def show(
 
 def print_service(view: ServiceView) -> None:
     from clickhouse_byoc.cli.services.tables import print_conditions, print_replicas
-    from clickhouse_byoc.contract.moments import moment_text
+    from clickhouse_byoc.contract.timestamps import format_timestamp
     from clickhouse_byoc.operations.services.copy_progress import describe_copy
 
     smallest, largest = view.memory_gib
@@ -79,7 +79,7 @@ def print_service(view: ServiceView) -> None:
         operation = view.operation
         facts["last change"] = f"{operation.state}: {operation.message or operation.reason}"
         if operation.state == "Failed" and operation.retry_at:
-            facts["next attempt"] = moment_text(operation.retry_at)
+            facts["next attempt"] = format_timestamp(operation.retry_at)
     if pending := view.condition("UpToDate"):
         facts["pending"] = pending.message
     if view.copies:

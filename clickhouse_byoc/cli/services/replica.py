@@ -178,7 +178,7 @@ def discard(
 
 def print_loss(loss: Loss, rid: str) -> None:
     from clickhouse_byoc.cli.output import column, print_table
-    from clickhouse_byoc.contract.moments import moment_text
+    from clickhouse_byoc.contract.timestamps import format_timestamp
 
     if not loss.asked:
         print_line(f"No other replica runs, so it is not known which rows only {rid} has.")
@@ -194,8 +194,8 @@ def print_loss(loss: Loss, rid: str) -> None:
                     each.table,
                     each.partition_id,
                     str(each.parts),
-                    moment_text(each.first_written),
-                    moment_text(each.last_written),
+                    format_timestamp(each.first_written),
+                    format_timestamp(each.last_written),
                 )
                 for each in loss.unfetched
             ],

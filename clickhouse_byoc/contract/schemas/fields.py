@@ -10,8 +10,8 @@ from datetime import datetime, timedelta
 from operator import not_
 from typing import Any, TypeVar
 
-from clickhouse_byoc.contract.moments import moment_from
 from clickhouse_byoc.contract.schemas.parts import Schema
+from clickhouse_byoc.contract.timestamps import parse_timestamp
 
 T = TypeVar("T", bound=type)
 
@@ -118,7 +118,7 @@ NEGATED = Conversion(bool, not_, not_)
 SORTED_PAIRS = Conversion(dict, lambda mapping: tuple(sorted(mapping.items())))
 PRECISE_TIME = Conversion(
     str,
-    moment_from,
+    parse_timestamp,
     lambda time: datetime.isoformat(time, timespec="milliseconds"),
     {"format": "date-time"},
 )

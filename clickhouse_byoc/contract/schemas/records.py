@@ -15,9 +15,9 @@ from types import NoneType, UnionType
 from typing import Annotated, Any, TypeVar, get_args, get_origin
 
 from clickhouse_byoc.contract.documents import Document, ReadOnlyDocument
-from clickhouse_byoc.contract.moments import moment_from, moment_text
 from clickhouse_byoc.contract.schemas.fields import INLINE, OPTIONS, Field, Options
 from clickhouse_byoc.contract.schemas.parts import Schema, values_of
+from clickhouse_byoc.contract.timestamps import format_timestamp, parse_timestamp
 from clickhouse_byoc.contract.unreadable import PARSE_ERRORS
 
 T = TypeVar("T")
@@ -171,7 +171,7 @@ def reader_of(kind: Any, lenient: bool) -> Reader:
         return lambda value: tuple(map(parse, value))
     if get_origin(kind) is Mapping:
         return dict
-    return moment_from if kind is datetime else kind if is_enum(kind) else lambda value: value
+    return parse_timestamp if kind is datetime else kind if is_enum(kind) else lambda value: value
 
 
 def write(record: Any, kind: Any = None) -> Document:
@@ -207,7 +207,7 @@ def plain(value: Any) -> Any:
     if isinstance(value, tuple):
         return [without_nulls(plain(each)) for each in value]
     if isinstance(value, datetime):
-        return moment_text(value)
+        return format_timestamp(value)
     if isinstance(value, StrEnum):
         return value.value
     return write(value) if is_dataclass(value) else value

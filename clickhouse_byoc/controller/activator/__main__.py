@@ -59,14 +59,14 @@ async def run(args: argparse.Namespace) -> None:
     client = AsyncClient(config=KubeConfig.from_env(), field_manager="clickhouse-byoc-activator")
     kubernetes = Kubernetes(client, args.namespace, args.ingress_namespace)
     directory = Directory()
-    keeper = connection_handler(kubernetes, directory, registry, tuple(args.balancer))
-    listeners = Listeners(args.address, keeper)
+    handler = connection_handler(kubernetes, directory, registry, tuple(args.balancer))
+    listeners = Listeners(args.address, handler)
     directory.ports_changed = listeners.follow
     ports = (args.health_port, args.metrics_port)
     serve(args.address, ports, registry, lambda: readiness_problem(directory))
     following = asyncio.create_task(kubernetes.follow(directory))
     await wait_for_stop(following)
-    await close_connections(listeners, keeper)
+    await close_connections(listeners, handler)
     following.cancel()
     with contextlib.suppress(asyncio.CancelledError):
         await following

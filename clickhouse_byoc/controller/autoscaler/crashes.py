@@ -6,8 +6,8 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from clickhouse_byoc.common.quantity import quantity
-from clickhouse_byoc.contract.moments import moment_from
 from clickhouse_byoc.contract.names import APP_LABEL, SERVICE_LABEL
+from clickhouse_byoc.contract.timestamps import parse_timestamp
 from clickhouse_byoc.controller.autoscaler.decision import OomKill
 from clickhouse_byoc.controller.kubernetes.client import KubeClient
 
@@ -37,4 +37,4 @@ def crashes_of(pod: Mapping[str, Any]) -> Iterator[OomKill]:
             ended = state.get("terminated") or {}
             limit = quantity(limits.get(status["name"]) or 0)
             if ended.get("reason") == "OOMKilled" and ended.get("finishedAt") and limit:
-                yield OomKill(resident_bytes=int(limit), at=moment_from(ended["finishedAt"]))
+                yield OomKill(resident_bytes=int(limit), at=parse_timestamp(ended["finishedAt"]))

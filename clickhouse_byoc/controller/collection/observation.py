@@ -8,10 +8,10 @@ from datetime import datetime, timedelta
 from clickhouse_byoc.collector.plan import Outcome, Volume
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.model import Warehouse
-from clickhouse_byoc.contract.moments import moment_from
 from clickhouse_byoc.contract.names import ADMITTED_AT, APP_LABEL, REPLICA_LABEL
 from clickhouse_byoc.contract.restore import RestorePhase
 from clickhouse_byoc.contract.storage import report_from
+from clickhouse_byoc.contract.timestamps import parse_timestamp
 from clickhouse_byoc.warehouses.manifests.parts import KEEPER_APP
 
 START_TIMEOUT = timedelta(minutes=30)
@@ -67,7 +67,7 @@ def without_earlier(
     show whose objects they name, so their objects would look missing."""
 
     def is_earlier(volume: Volume) -> bool:
-        claimed_at = moment_from(objects.claims[volume.claim]["metadata"]["creationTimestamp"])
+        claimed_at = parse_timestamp(objects.claims[volume.claim]["metadata"]["creationTimestamp"])
         return not volume.replica and claimed_at < created_at
 
     return tuple(each for each in volumes if not is_earlier(each))
@@ -110,7 +110,7 @@ def outcome_of(pod: Document, now: datetime) -> Outcome | None:
     phase = status.get("phase", "Pending")
     if is_deleted(pod):
         return None
-    if phase == "Pending" and now - moment_from(meta["creationTimestamp"]) > START_TIMEOUT:
+    if phase == "Pending" and now - parse_timestamp(meta["creationTimestamp"]) > START_TIMEOUT:
         return Outcome(error=f"its pod did not start: {waiting_reason(status)}")
     if phase not in ENDED:
         return None

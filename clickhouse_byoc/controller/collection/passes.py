@@ -14,7 +14,6 @@ from clickhouse_byoc.collector.plan import Plan, WarehouseState, is_due, plan_pa
 from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.model import Deployment, Warehouse
-from clickhouse_byoc.contract.moments import moment_from
 from clickhouse_byoc.contract.names import APP_LABEL, COLLECT, WAREHOUSE_LABEL
 from clickhouse_byoc.contract.objects import warehouse_from
 from clickhouse_byoc.contract.schemas.records import write
@@ -23,6 +22,7 @@ from clickhouse_byoc.contract.storage import (
     StorageStatus,
     recorded_storage,
 )
+from clickhouse_byoc.contract.timestamps import parse_timestamp
 from clickhouse_byoc.controller.cluster import Cluster, Key
 from clickhouse_byoc.controller.collection.observation import (
     WarehouseObjects,
@@ -68,7 +68,9 @@ class Passes:
         } | with_pods
         for document, status in found:
             meta = document["metadata"]
-            due = is_due(status, moment_from(meta["creationTimestamp"]), request_of(document), now)
+            due = is_due(
+                status, parse_timestamp(meta["creationTimestamp"]), request_of(document), now
+            )
             may_start = due and len(running) < MAX_PASSES_AT_ONCE
             if status.current or meta["name"] in with_pods or may_start:
                 try:
@@ -113,7 +115,7 @@ class Passes:
         found = (self.kube.find(SERVICE, self.namespace, name) for name in self.services(warehouse))
         services = {name_of(each): each for each in found if each}
         objects = WarehouseObjects(services=services, sets=sets, pods=all_pods, claims=claims)
-        created_at = moment_from(document["metadata"]["creationTimestamp"])
+        created_at = parse_timestamp(document["metadata"]["creationTimestamp"])
         volumes = volumes_of(objects, now)
         if self.cluster.deployment().server_cloud.storage.type.has_relative_keys:
             volumes = without_earlier(volumes, objects, created_at)

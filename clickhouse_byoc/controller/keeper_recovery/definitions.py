@@ -9,7 +9,7 @@ from datetime import datetime
 
 from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.contract.model import Warehouse
-from clickhouse_byoc.contract.moments import moment_from, moment_text
+from clickhouse_byoc.contract.timestamps import format_timestamp, parse_timestamp
 from clickhouse_byoc.controller.keeper_recovery.keeper_client import keeper_session
 from clickhouse_byoc.controller.keeper_recovery.workspace import ROOT
 from clickhouse_byoc.controller.kubernetes.client import KubeClient
@@ -75,12 +75,12 @@ class SecretCopies:
         if copy["warehouse"] != warehouse.uid:
             return None
         nodes = {path: data.encode("latin-1") for path, data in copy["nodes"].items()}
-        return DefinitionsCopy(nodes=nodes, changed_at=moment_from(copy["changedAt"]))
+        return DefinitionsCopy(nodes=nodes, changed_at=parse_timestamp(copy["changedAt"]))
 
     def store(self, warehouse: Warehouse, copy: DefinitionsCopy) -> None:
         content = {
             "warehouse": warehouse.uid,
-            "changedAt": moment_text(copy.changed_at),
+            "changedAt": format_timestamp(copy.changed_at),
             "nodes": {path: data.decode("latin-1") for path, data in copy.nodes.items()},
         }
         packed = zlib.compress(json.dumps(content).encode())

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from datetime import datetime, timedelta
 
 from clickhouse_byoc.contract.documents import ReadOnlyDocument
-from clickhouse_byoc.contract.moments import moment_from
+from clickhouse_byoc.contract.timestamps import parse_timestamp
 from clickhouse_byoc.controller.kubernetes.client import KubeClient, KubeError
 from clickhouse_byoc.controller.kubernetes.replica_documents import waits_for_node
 
@@ -51,7 +51,8 @@ class AwaitedNodes:
         waiting = frozenset(
             pod["metadata"]["name"]
             for pod in pods
-            if waits_for_node(pod) and moment_from(pod["metadata"]["creationTimestamp"]) <= long_ago
+            if waits_for_node(pod)
+            and parse_timestamp(pod["metadata"]["creationTimestamp"]) <= long_ago
         )
         return waiting & self.pods_awaiting_nodes(namespace) if waiting else waiting
 

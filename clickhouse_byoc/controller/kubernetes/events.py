@@ -5,9 +5,9 @@ from typing import Any
 
 from clickhouse_byoc.contract.backup import Backup
 from clickhouse_byoc.contract.model import Service, Warehouse
-from clickhouse_byoc.contract.moments import moment_text
 from clickhouse_byoc.contract.names import API_VERSION, MANAGER
 from clickhouse_byoc.contract.pipes.model import Pipe
+from clickhouse_byoc.contract.timestamps import format_timestamp
 
 MAX_MESSAGE_CHARS = 1000
 
@@ -35,7 +35,7 @@ def event_document(
         "reason": reason,
         "message": message[:MAX_MESSAGE_CHARS],
         "source": {"component": MANAGER},
-        "firstTimestamp": moment_text(now),
-        "lastTimestamp": moment_text(now),
+        "firstTimestamp": format_timestamp(now),
+        "lastTimestamp": format_timestamp(now),
         "count": 1,
     }

@@ -5,7 +5,6 @@ from collections.abc import Iterable, Mapping
 from datetime import datetime, timedelta
 
 from clickhouse_byoc.contract.documents import ReadOnlyDocument
-from clickhouse_byoc.contract.moments import moment_from, moment_text
 from clickhouse_byoc.contract.names import (
     ABANDONED,
     ADMITTED_AT,
@@ -32,6 +31,7 @@ from clickhouse_byoc.contract.names import (
     WARMING_SINCE,
     WITHDRAWN_AT,
 )
+from clickhouse_byoc.contract.timestamps import format_timestamp, parse_timestamp
 from clickhouse_byoc.controller.cluster import ReplicaObservation
 from clickhouse_byoc.controller.kubernetes.progress_note import progress_from
 from clickhouse_byoc.scaling.replicas import NotShared, PodPhase, Recorded, ReplicaSeen, Trouble
@@ -85,7 +85,7 @@ def replica_from(
         spec_hash=labels.get(SPEC_HASH_LABEL, ""),
         request=full_request(notes.get(REQUEST, ""), file_notes.get(SETTINGS_DIGEST, "")),
         units=int(labels.get(SIZE_LABEL, "0u").removesuffix("u") or 0),
-        created_at=moment_from(some["metadata"]["creationTimestamp"]),
+        created_at=parse_timestamp(some["metadata"]["creationTimestamp"]),
         pod=pod_phase(pod),
         pod_created_at=creation_of(pod),
         volume_created_at=creation_of(claim),
@@ -136,19 +136,19 @@ def notes_on_claim(claim: ReadOnlyDocument | None) -> Mapping[str, str]:
     """
     if claim is None or ON_RECORD in annotations_of(claim):
         return annotations_of(claim)
-    born = moment_from(claim["metadata"]["creationTimestamp"])
-    return {ADMITTED_AT: moment_text(born - timedelta(seconds=1))}
+    born = parse_timestamp(claim["metadata"]["creationTimestamp"])
+    return {ADMITTED_AT: format_timestamp(born - timedelta(seconds=1))}
 
 
 def creation_of(document: ReadOnlyDocument | None) -> datetime | None:
-    return moment_from(document["metadata"]["creationTimestamp"]) if document else None
+    return parse_timestamp(document["metadata"]["creationTimestamp"]) if document else None
 
 
 def recorded_from(text: str) -> Recorded | None:
     if not text:
         return None
     note = json.loads(text)
-    return Recorded(at=moment_from(note["at"]), revision=note["revision"])
+    return Recorded(at=parse_timestamp(note["at"]), revision=note["revision"])
 
 
 def not_shared_from(text: str) -> NotShared | None:
@@ -158,13 +158,13 @@ def not_shared_from(text: str) -> NotShared | None:
     return NotShared(
         databases=tuple(note["databases"]),
         why=note["why"],
-        tried_at=moment_from(note["triedAt"]),
+        tried_at=parse_timestamp(note["triedAt"]),
         passing=note.get("passing", False),
     )
 
 
 def moment_in(notes: Mapping[str, str], name: str) -> datetime | None:
-    return moment_from(notes[name]) if notes.get(name) else None
+    return parse_timestamp(notes[name]) if notes.get(name) else None
 
 
 def is_terminating(document: ReadOnlyDocument) -> bool:
@@ -207,7 +207,7 @@ def condition_since(pod: ReadOnlyDocument | None, kind: str) -> datetime | None:
     found = condition(pod, kind)
     if not found or found["status"] != "True" or not found.get("lastTransitionTime"):
         return None
-    return moment_from(found["lastTransitionTime"])
+    return parse_timestamp(found["lastTransitionTime"])
 
 
 def trouble_of(pod: ReadOnlyDocument | None) -> tuple[Trouble | None, str]:

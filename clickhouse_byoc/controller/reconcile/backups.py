@@ -9,10 +9,10 @@ import structlog
 from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.contract.backup import MAX_MISSING_ENTRIES, MAX_TABLES, Backup, BackupReason
 from clickhouse_byoc.contract.model import Service, Warehouse
-from clickhouse_byoc.contract.moments import moment_text
 from clickhouse_byoc.contract.schemas.records import write
 from clickhouse_byoc.contract.service_spec import Desired
 from clickhouse_byoc.contract.service_status import IdleMemory
+from clickhouse_byoc.contract.timestamps import format_timestamp
 from clickhouse_byoc.contract.warehouse_status import BackupsStatus
 from clickhouse_byoc.controller.backups.files import BackupFiles
 from clickhouse_byoc.controller.backups.interfaces import BackupTools, keys_of
@@ -216,7 +216,7 @@ def take_step(
 ) -> None:
     backup, tools = step.backup, records.tools
     if step.action is BackupAction.SCHEDULE and step.due is not None:
-        log.info("backup due", warehouse=str(key), due=moment_text(step.due))
+        log.info("backup due", warehouse=str(key), due=format_timestamp(step.due))
         tools.objects.create(key.name, key.namespace, step.due)
     if backup is None:
         return

@@ -6,7 +6,7 @@ from clickhouse_byoc.clouds.object_store import StoreError
 from clickhouse_byoc.collector.layout import OWN, REPLICAS, SHARED
 from clickhouse_byoc.contract.backup_plan import Place
 from clickhouse_byoc.contract.model import Deployment, Warehouse
-from clickhouse_byoc.contract.moments import moment_text
+from clickhouse_byoc.contract.timestamps import format_timestamp
 from clickhouse_byoc.contract.verification import DATA_LEFT
 from clickhouse_byoc.contract.warehouse_spec import Retention
 from clickhouse_byoc.controller.reconcile.service import World
@@ -37,7 +37,7 @@ def erase_data(warehouse: Warehouse, deployment: Deployment, world: World) -> bo
             world.journal.announce(warehouse, DATA_LEFT, message, warning=True)
             return True
         if since is None:
-            world.cluster.report(warehouse, {"eraseRefusedAt": moment_text(now)})
+            world.cluster.report(warehouse, {"eraseRefusedAt": format_timestamp(now)})
         raise
     if since:
         world.cluster.report(warehouse, {"eraseRefusedAt": None})

@@ -9,7 +9,7 @@ from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.common.redaction import redacted
 from clickhouse_byoc.contract import names
 from clickhouse_byoc.contract.limits import UNIT_GIB
-from clickhouse_byoc.contract.moments import moment_text
+from clickhouse_byoc.contract.timestamps import format_timestamp
 from clickhouse_byoc.controller.cluster import Peer
 from clickhouse_byoc.controller.kubernetes.progress_note import progress_text
 from clickhouse_byoc.controller.reconcile.copy_meter import CopyMeter
@@ -129,7 +129,7 @@ def note_progress(rids: Sequence[str], context: StepContext) -> None:
 def warm_cache(context: StepContext, rid: str) -> None:
     """Starts to fill the replica's cache. It is tried only once, so that neither an error nor a
     crash holds up the change."""
-    context.cluster.note(context.service, rid, {names.WARMING_SINCE: moment_text(context.now)})
+    context.cluster.note(context.service, rid, {names.WARMING_SINCE: format_timestamp(context.now)})
     serving = [context.peer(each.rid) for each in context.replicas.values() if each.up]
     peer, limit = context.peer(rid), context.limits.warm_up
     try:
@@ -141,7 +141,7 @@ def warm_cache(context: StepContext, rid: str) -> None:
 
 def serve(context: StepContext, rid: str) -> None:
     """Record the admission first, so that a replica that had clients is never treated as new."""
-    moment = moment_text(context.now)
+    moment = format_timestamp(context.now)
     notes: dict[str, str | None] = {names.SERVED_AT: moment, names.PROGRESS: None, **NOT_WITHDRAWN}
     if context.replicas[rid].admitted_at is None:
         notes[names.ADMITTED_AT] = moment
@@ -156,7 +156,7 @@ def known_databases(context: StepContext, rid: str) -> dict[str, str]:
     probe = context.replicas[rid].probe
     if probe is None:
         return {}
-    recorded = {"at": moment_text(context.now), "revision": context.catalog.revision}
+    recorded = {"at": format_timestamp(context.now), "revision": context.catalog.revision}
     return {
         names.DATABASES: json.dumps(dict(probe.databases)),
         names.DATABASES_RECORDED: json.dumps(recorded),
@@ -169,12 +169,12 @@ def unserve(context: StepContext, rid: str) -> None:
 
 def withdraw(context: StepContext, rid: str) -> None:
     context.cluster.set_serving(context.service, rid, serving=False)
-    notes = {names.WITHDRAWN_AT: moment_text(context.now), names.REVIEW_SINCE: None}
+    notes = {names.WITHDRAWN_AT: format_timestamp(context.now), names.REVIEW_SINCE: None}
     context.cluster.note(context.service, rid, notes)
 
 
 def begin_review(context: StepContext, rid: str) -> None:
-    context.cluster.note(context.service, rid, {names.REVIEW_SINCE: moment_text(context.now)})
+    context.cluster.note(context.service, rid, {names.REVIEW_SINCE: format_timestamp(context.now)})
 
 
 def end_review(context: StepContext, rid: str) -> None:
@@ -187,20 +187,22 @@ def send_back(context: StepContext, rid: str) -> None:
     notes: dict[str, str | None] = {
         names.SERVED_AT: None,
         names.SOAK_FAILURES: str(failures),
-        names.SENT_BACK_AT: moment_text(context.now),
+        names.SENT_BACK_AT: format_timestamp(context.now),
     }
     context.cluster.note(context.service, rid, notes)
 
 
 def drain(context: StepContext, rid: str) -> None:
-    context.cluster.note(context.service, rid, {names.DRAINING_SINCE: moment_text(context.now)})
+    context.cluster.note(
+        context.service, rid, {names.DRAINING_SINCE: format_timestamp(context.now)}
+    )
     context.cluster.set_serving(context.service, rid, serving=False)
 
 
 def undrain(context: StepContext, rid: str) -> None:
     notes = {
         names.DRAINING_SINCE: None,
-        names.SERVED_AT: moment_text(context.now),
+        names.SERVED_AT: format_timestamp(context.now),
         names.PROGRESS: None,
     } | NOT_WITHDRAWN
     context.cluster.note(context.service, rid, notes)
@@ -208,7 +210,9 @@ def undrain(context: StepContext, rid: str) -> None:
 
 
 def condemn(context: StepContext, rid: str) -> None:
-    context.cluster.note(context.service, rid, {names.REMOVING_SINCE: moment_text(context.now)})
+    context.cluster.note(
+        context.service, rid, {names.REMOVING_SINCE: format_timestamp(context.now)}
+    )
     context.cluster.set_serving(context.service, rid, serving=False)
     if (probe := context.replicas[rid].probe) and probe.warming:  # it would delay the removal
         context.databases.end_warm_up(login_of(context), context.peer(rid))
@@ -238,7 +242,7 @@ def share_databases(context: StepContext, rid: str) -> None:
         "databases": sorted(refused),
         "why": "; ".join(f"{name}: {refused[name].why}" for name in sorted(refused)),
         "passing": any(refusal.passing for refusal in refused.values()),
-        "triedAt": moment_text(context.now),
+        "triedAt": format_timestamp(context.now),
     }
     if refused or context.replicas[rid].not_shared:
         text = json.dumps(note) if refused else None
@@ -303,7 +307,7 @@ def stop(context: StepContext, rid: str) -> None:
 
 def quiesce(context: StepContext, rid: str) -> None:
     """The request is recorded first, so that merges are always resumed later."""
-    context.cluster.note(context.service, rid, {names.QUIETED_AT: moment_text(context.now)})
+    context.cluster.note(context.service, rid, {names.QUIETED_AT: format_timestamp(context.now)})
     context.databases.quiesce(login_of(context), context.peer(rid))
 
 

@@ -15,9 +15,9 @@ from clickhouse_byoc.contract.access_policy import POLICY_NAME, Mode
 from clickhouse_byoc.contract.access_request import LONGEST_S, SHORTEST_S
 from clickhouse_byoc.contract.access_scopes import Scope
 from clickhouse_byoc.contract.documents import Document
-from clickhouse_byoc.contract.moments import moment_text
 from clickhouse_byoc.contract.names import ACCESS_NAMESPACE, NAMESPACE, SYSTEM_NAMESPACE
 from clickhouse_byoc.contract.ports import MONITORING_PORTS
+from clickhouse_byoc.contract.timestamps import format_timestamp
 from clickhouse_byoc.errors import InvalidRequestError, NotFoundError, OperationError
 from clickhouse_byoc.operations.access.view import (
     AccessPolicyView,
@@ -107,7 +107,7 @@ class AccessRequests:
                 f"{user} sent access request {name}, and nobody can decide on their own request.",
                 "Ask another approver.",
             )
-        decision = {"verdict": verdict, "by": user, "at": moment_text(datetime.now(UTC))}
+        decision = {"verdict": verdict, "by": user, "at": format_timestamp(datetime.now(UTC))}
         return self.change(name, {"decision": decision | with_reason(reason)})
 
     def end(self, name: str, reason: str = "") -> AccessRequestView:
@@ -163,7 +163,7 @@ class AccessRequests:
         if duration is not None:
             if not timedelta(0) < duration <= MOST:
                 raise InvalidRequestError("A window can last at most 48 hours.")
-            window["start"] = moment_text((start or datetime.now(UTC)).astimezone(UTC))
+            window["start"] = format_timestamp((start or datetime.now(UTC)).astimezone(UTC))
             window["durationSeconds"] = int(duration.total_seconds())
         spec = {"mode": mode.value, "setBy": self.cluster.user(), **window}
         if self.cluster.find(ACCESS_POLICY, POLICY_NAME, SYSTEM_NAMESPACE) is None:

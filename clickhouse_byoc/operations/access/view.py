@@ -7,7 +7,7 @@ from datetime import UTC, datetime, timedelta
 
 from clickhouse_byoc.contract.access_policy import policy_from
 from clickhouse_byoc.contract.documents import ReadOnlyDocument
-from clickhouse_byoc.contract.moments import optional_moment
+from clickhouse_byoc.contract.timestamps import parse_optional_timestamp
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -86,15 +86,15 @@ def access_request_view(document: ReadOnlyDocument) -> AccessRequestView:
         phase_reason=status.get("reason", ""),
         message=status.get("message", ""),
         decided_by=status.get("decidedBy", ""),
-        decided_at=optional_moment(status.get("decidedAt")),
+        decided_at=parse_optional_timestamp(status.get("decidedAt")),
         in_advance=status.get("inAdvance", False),
-        expires_at=optional_moment(status.get("expiresAt")),
-        ended_at=optional_moment(status.get("endedAt")),
+        expires_at=parse_optional_timestamp(status.get("expiresAt")),
+        ended_at=parse_optional_timestamp(status.get("endedAt")),
         log=tuple(
-            AccessEvent(at=optional_moment(each["at"]), by=each["by"], what=each["what"])
+            AccessEvent(at=parse_optional_timestamp(each["at"]), by=each["by"], what=each["what"])
             for each in status.get("log") or ()
         ),
-        created_at=optional_moment(meta.get("creationTimestamp")),
+        created_at=parse_optional_timestamp(meta.get("creationTimestamp")),
     )
 
 

@@ -33,7 +33,7 @@ class Place:
 
 def place_of(resource: Mapping[str, Any]) -> Place | None:
     """Returns None if the resource is not in AWS or not in the state."""
-    from clickhouse_byoc.contract.moments import optional_moment
+    from clickhouse_byoc.contract.timestamps import parse_optional_timestamp
 
     type_, id_ = str(resource.get("type", "")), resource.get("id")
     if not type_.startswith("aws:") or not id_:
@@ -45,7 +45,7 @@ def place_of(resource: Mapping[str, Any]) -> Place | None:
     return Place(
         names=names,
         region=GLOBAL_REGION if type_.startswith(GLOBAL_TYPES) else str(region or ""),
-        since=optional_moment(resource.get("modified")),
+        since=parse_optional_timestamp(resource.get("modified")),
     )
 
 

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Mapping
 from datetime import UTC, datetime, timedelta
 from typing import Any
 
-from clickhouse_byoc.contract.moments import moment_text, optional_moment
+from clickhouse_byoc.contract.timestamps import format_timestamp, parse_optional_timestamp
 from clickhouse_byoc.infra.azure.arm import Arm, ArmError, Document
 from clickhouse_byoc.operations.deployments.audit_log import Who
 
@@ -19,8 +19,8 @@ def who_changed(arm: Arm, resource: Mapping[str, Any]) -> Who:
     if not id_.startswith("/subscriptions/"):
         return Who(why="not a resource of Resource Manager, so the Activity Log does not record it")
     oldest = datetime.now(UTC) - MAX_AGE
-    since = max(optional_moment(resource.get("modified")) or oldest, oldest)
-    wanted = f"eventTimestamp ge '{moment_text(since)}' and resourceUri eq '{id_}'"
+    since = max(parse_optional_timestamp(resource.get("modified")) or oldest, oldest)
+    wanted = f"eventTimestamp ge '{format_timestamp(since)}' and resourceUri eq '{id_}'"
     try:
         events = arm.items(f"/subscriptions/{id_.split('/')[2]}/{EVENTS}", {"$filter": wanted})
         return last_change(events) or Who(why="no event in the Activity Log's last 90 days")
@@ -33,7 +33,7 @@ def last_change(events: Iterable[Document]) -> Who | None:
     changes = [
         Who(
             name=str(each.get("caller") or "Azure"),
-            at=optional_moment(each["eventTimestamp"]),
+            at=parse_optional_timestamp(each["eventTimestamp"]),
             deed=each["operationName"]["value"],
             source=str((each.get("httpRequest") or {}).get("clientIpAddress", "")),
         )

@@ -13,9 +13,9 @@ from enum import StrEnum
 from pydantic import BaseModel, ValidationError
 
 from clickhouse_byoc.contract.documents import ReadOnlyDocument
-from clickhouse_byoc.contract.moments import moment_from
 from clickhouse_byoc.contract.names import DRILL_OF, LAST_DRILL
 from clickhouse_byoc.contract.restore import RestorePhase, RestoreReason
+from clickhouse_byoc.contract.timestamps import parse_timestamp
 from clickhouse_byoc.errors import AlreadyExistsError, NotFoundError, OperationError
 from clickhouse_byoc.operations.backups.backups import Backups, Source
 from clickhouse_byoc.operations.backups.view import restore_view
@@ -114,7 +114,7 @@ def is_due(warehouse: ReadOnlyDocument, now: datetime) -> bool:
 
 
 def drill_from(copy: ReadOnlyDocument, now: datetime) -> Drill:
-    view, started_at = restore_view(copy), moment_from(copy["metadata"]["creationTimestamp"])
+    view, started_at = restore_view(copy), parse_timestamp(copy["metadata"]["creationTimestamp"])
     state, message = DrillState.IN_PROGRESS, view.message
     if view.phase == RestorePhase.FAILED or view.differing:
         state = DrillState.FAILED

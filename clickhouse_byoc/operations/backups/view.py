@@ -9,9 +9,9 @@ from datetime import datetime
 from clickhouse_byoc.contract.backup import TableFigures
 from clickhouse_byoc.contract.backup_record import requested_backup
 from clickhouse_byoc.contract.documents import ReadOnlyDocument
-from clickhouse_byoc.contract.moments import optional_moment
 from clickhouse_byoc.contract.objects import requested_warehouse
 from clickhouse_byoc.contract.schemas.records import read
+from clickhouse_byoc.contract.timestamps import parse_optional_timestamp
 from clickhouse_byoc.contract.unreadable import parser
 
 UNITS = ("B", "KiB", "MiB", "GiB", "TiB")
@@ -89,9 +89,9 @@ def backup_view(document: ReadOnlyDocument) -> BackupView:
         base=status.get("base", ""),
         chain=status.get("chain", 0),
         location=status.get("location", ""),
-        started_at=optional_moment(status.get("startedAt")),
-        finished_at=optional_moment(status.get("finishedAt")),
-        expires_at=optional_moment(status.get("expiresAt")),
+        started_at=parse_optional_timestamp(status.get("startedAt")),
+        finished_at=parse_optional_timestamp(status.get("finishedAt")),
+        expires_at=parse_optional_timestamp(status.get("expiresAt")),
         duration_seconds=status.get("durationSeconds"),
         files_written=status.get("filesWritten", 0),
         files=status.get("files", 0),
@@ -102,7 +102,7 @@ def backup_view(document: ReadOnlyDocument) -> BackupView:
         tables=tuple(read(TableFigures, each) for each in status.get("tables") or ()),
         tables_omitted=status.get("tablesOmitted", 0),
         not_included=tuple(status.get("notIncluded") or ()),
-        created_at=optional_moment(document["metadata"].get("creationTimestamp")),
+        created_at=parse_optional_timestamp(document["metadata"].get("creationTimestamp")),
     )
 
 
@@ -118,8 +118,8 @@ def restore_view(document: ReadOnlyDocument) -> RestoreView:
         backup=restore.get("backup") or restore.get("path", ""),
         replica=restore.get("replica", ""),
         step=restore.get("step", ""),
-        started_at=optional_moment(restore.get("startedAt")),
-        finished_at=optional_moment(restore.get("finishedAt")),
+        started_at=parse_optional_timestamp(restore.get("startedAt")),
+        finished_at=parse_optional_timestamp(restore.get("finishedAt")),
         tables=restore.get("tables", 0),
         differing=tuple(restore.get("differing") or ()),
         not_restored=tuple(restore.get("notRestored") or ()),

@@ -10,8 +10,8 @@ from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from clickhouse_byoc.contract.documents import UNKNOWN, ReadOnlyDocument
-from clickhouse_byoc.contract.moments import optional_moment
 from clickhouse_byoc.contract.names import NAMESPACE, POOL_LABEL, SERVICE_LABEL
+from clickhouse_byoc.contract.timestamps import parse_optional_timestamp
 from clickhouse_byoc.errors import OperationError
 from clickhouse_byoc.operations.services.view import ServiceView
 from clickhouse_byoc.operations.warehouses.view import WarehouseView
@@ -123,7 +123,7 @@ def node_view(document: ReadOnlyDocument) -> NodeView:
         zone=labels.get(ZONE_LABEL, UNKNOWN),
         type=labels.get(TYPE_LABEL, UNKNOWN),
         version=(status.get("nodeInfo") or {}).get("kubeletVersion") or UNKNOWN,
-        created_at=optional_moment(meta.get("creationTimestamp")),
+        created_at=parse_optional_timestamp(meta.get("creationTimestamp")),
     )
 
 

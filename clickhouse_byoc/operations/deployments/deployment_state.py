@@ -10,7 +10,7 @@ from datetime import datetime
 from typing import Any
 
 from clickhouse_byoc.contract.documents import ReadOnlyDocument
-from clickhouse_byoc.contract.moments import optional_moment
+from clickhouse_byoc.contract.timestamps import parse_optional_timestamp
 from clickhouse_byoc.infra.state_layers import ORDER, STACK_TYPE, resource_of
 
 SECRET_MARK = "4dabf18193072939515e22adb298388d"  # noqa: S105 - the engine's mark of a secret
@@ -37,7 +37,9 @@ def state_of(stack: str, deployment: ReadOnlyDocument) -> DeploymentState:
     resources = deployment.get("resources") or ()
     found = [(resource_of(each["urn"]), each) for each in resources]
     counts = Counter(resource.layer for resource, _ in found if resource.counts)
-    moments = [when for _, each in found if (when := optional_moment(each.get("modified")))]
+    moments = [
+        when for _, each in found if (when := parse_optional_timestamp(each.get("modified")))
+    ]
     return DeploymentState(
         stack=stack,
         layers={name: counts[name] for name in ORDER if counts[name]},

@@ -9,7 +9,7 @@ from collections.abc import Mapping, Sequence
 from functools import cache
 from typing import TYPE_CHECKING, Any
 
-from clickhouse_byoc.contract.moments import optional_moment
+from clickhouse_byoc.contract.timestamps import parse_optional_timestamp
 from clickhouse_byoc.errors import OperationError
 from clickhouse_byoc.infra.pending.plan import LookupResult, LookupStatus, Pending, is_older
 from clickhouse_byoc.operations.deployments.unrecorded_plan import OBJECTS
@@ -102,7 +102,7 @@ def classify_object(pending: Pending, seen: Document | None) -> LookupResult:
     id_ = f"{within}/{metadata['name']}" if within else str(metadata["name"])
     if id_ in pending.recorded:
         return LookupResult(fate=LookupStatus.ABSENT)
-    made_at = optional_moment(metadata.get("creationTimestamp"))
+    made_at = parse_optional_timestamp(metadata.get("creationTimestamp"))
     if is_older(made_at, pending.not_before):
         why = f"{id_} was created at {made_at:%Y-%m-%d %H:%M} UTC, before this stack requested it"
         return LookupResult(fate=LookupStatus.FOREIGN, id=id_, why=why)

@@ -8,8 +8,8 @@ from datetime import datetime, timedelta
 from typing import Any
 
 from clickhouse_byoc.common.clouds import PUBLIC_CLOUDS
-from clickhouse_byoc.contract.moments import optional_moment
 from clickhouse_byoc.contract.names import DEPLOYMENT_GUARD
+from clickhouse_byoc.contract.timestamps import parse_optional_timestamp
 from clickhouse_byoc.operations.clouds import CLOUDS
 
 PROPAGATION_TIMEOUT = timedelta(minutes=10)
@@ -37,7 +37,7 @@ def is_propagating(
     if not all_match(errors, PATTERNS):
         return False
     changes = (
-        optional_moment(each.get("modified") or each.get("created"))
+        parse_optional_timestamp(each.get("modified") or each.get("created"))
         for each in resources
         if str(each["type"]).startswith(OF_CLOUDS)
     )

@@ -12,7 +12,7 @@ from datetime import UTC, datetime
 from typing import TYPE_CHECKING, Any
 
 from clickhouse_byoc.contract.documents import ReadOnlyDocument
-from clickhouse_byoc.contract.moments import optional_moment
+from clickhouse_byoc.contract.timestamps import parse_optional_timestamp
 from clickhouse_byoc.infra.pending.plan import CREATING, Pending, pending_creates
 from clickhouse_byoc.operations.deployments.deployment_state import SECRET_MARK
 
@@ -153,5 +153,7 @@ def not_before(
             return (update.end_time or update.start_time).replace(tzinfo=UTC)
         if update.kind == UPDATE:
             began.append(update.start_time.replace(tzinfo=UTC))
-    recorded = (optional_moment(each.get("created")) for each in deployment.get("resources") or ())
+    recorded = (
+        parse_optional_timestamp(each.get("created")) for each in deployment.get("resources") or ()
+    )
     return min([*began, *(at for at in recorded if at)])

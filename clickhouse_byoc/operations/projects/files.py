@@ -1,4 +1,7 @@
-"""The files of a project folder that uses this installation."""
+"""The files of a project folder that uses this installation.
+
+Its pipelines are copies of the repository's own `.gitlab-ci.yml`, `.github` and `ci`.
+"""
 
 from __future__ import annotations
 

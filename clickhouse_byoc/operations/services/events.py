@@ -8,7 +8,7 @@ from datetime import datetime
 
 from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.contract.model import Service
-from clickhouse_byoc.contract.moments import moment_from
+from clickhouse_byoc.contract.timestamps import parse_timestamp
 from clickhouse_byoc.operations.cluster import EVENT, Cluster
 from clickhouse_byoc.scaling.steps import Action
 
@@ -45,7 +45,7 @@ def order(event: ReadOnlyDocument) -> tuple[datetime, int, str]:
 
 
 def time_of(event: ReadOnlyDocument) -> datetime:
-    return moment_from(event.get("lastTimestamp") or event["metadata"]["creationTimestamp"])
+    return parse_timestamp(event.get("lastTimestamp") or event["metadata"]["creationTimestamp"])
 
 
 def event_from(event: ReadOnlyDocument) -> ServiceEvent:

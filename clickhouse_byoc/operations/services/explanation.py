@@ -8,11 +8,11 @@ from datetime import datetime
 from clickhouse_byoc.contract.documents import UNKNOWN, ReadOnlyDocument
 from clickhouse_byoc.contract.limits import UNIT_GIB
 from clickhouse_byoc.contract.model import Service
-from clickhouse_byoc.contract.moments import moment_text
 from clickhouse_byoc.contract.objects import service_from
 from clickhouse_byoc.contract.recommendation import LoadFigures
 from clickhouse_byoc.contract.scaling_state import By, Memory
 from clickhouse_byoc.contract.service_status import service_status_of
+from clickhouse_byoc.contract.timestamps import format_timestamp
 from clickhouse_byoc.errors import OperationError
 from clickhouse_byoc.operations.services import held_back
 from clickhouse_byoc.operations.services.estimates import Duration
@@ -173,7 +173,7 @@ def held_text(memory: Memory) -> str:
     if not memory.held.by or not memory.held.until:
         return ""
     who = f"the rule {memory.rule!r}" if memory.held.by is By.SCHEDULE else "a user"
-    return f"by {who}, kept until {moment_text(memory.held.until)}"
+    return f"by {who}, kept until {format_timestamp(memory.held.until)}"
 
 
 def known_text(figures: LoadFigures | None) -> str:

@@ -5,9 +5,9 @@ from __future__ import annotations
 from datetime import timedelta
 
 from clickhouse_byoc.contract.limits import UNIT_GIB
-from clickhouse_byoc.contract.moments import moment_text
 from clickhouse_byoc.contract.recommendation import SizeRecommendation
 from clickhouse_byoc.contract.scaling_state import SkippedRule
+from clickhouse_byoc.contract.timestamps import format_timestamp
 from clickhouse_byoc.operations.services.copy_progress import rough_duration
 from clickhouse_byoc.operations.services.estimates import Duration
 from clickhouse_byoc.scaling import horizontal, vertical
@@ -32,8 +32,8 @@ def describe_skipped_rule(rule: SkippedRule | None) -> str:
     if not rule:
         return ""
     return (
-        f"rule {rule.name!r} was skipped at {moment_text(rule.at)}: it had {roughly(rule.lasts)}"
-        f" left, and new replicas took about {roughly(rule.takes)}"
+        f"rule {rule.name!r} was skipped at {format_timestamp(rule.at)}: it had"
+        f" {roughly(rule.lasts)} left, and new replicas took about {roughly(rule.takes)}"
     )
 
 

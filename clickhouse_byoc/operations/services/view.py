@@ -7,7 +7,6 @@ from datetime import datetime
 
 from clickhouse_byoc.contract.conditions import ConditionStatus
 from clickhouse_byoc.contract.documents import UNKNOWN, ReadOnlyDocument
-from clickhouse_byoc.contract.moments import optional_moment
 from clickhouse_byoc.contract.objects import service_from
 from clickhouse_byoc.contract.problems import Problem, problems_in
 from clickhouse_byoc.contract.service_status import (
@@ -17,6 +16,7 @@ from clickhouse_byoc.contract.service_status import (
     service_status_of,
 )
 from clickhouse_byoc.contract.serving_state import EndpointStatus
+from clickhouse_byoc.contract.timestamps import parse_optional_timestamp
 from clickhouse_byoc.contract.unreadable import parser
 
 
@@ -84,7 +84,7 @@ def service_view(document: ReadOnlyDocument) -> ServiceView:
         version=status.version or UNKNOWN,
         generation=service.generation,
         observed_generation=status.observed_generation,
-        created_at=optional_moment(document["metadata"].get("creationTimestamp")),
+        created_at=parse_optional_timestamp(document["metadata"].get("creationTimestamp")),
         endpoints=status.endpoints,
         operation=status.op,
         replicas=status.replicas,

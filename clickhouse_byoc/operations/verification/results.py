@@ -5,6 +5,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 from enum import StrEnum
 
+from clickhouse_byoc.seeding.contract_results import Pair
+
 
 class Status(StrEnum):
     OK = "ok"
@@ -38,3 +40,10 @@ def failed(message: str, remedy: str) -> Verdict:
 
 def not_checked(why: str, remedy: str = "") -> Verdict:
     return Verdict(status=Status.NOT_CHECKED, message=why, remedy=remedy)
+
+
+@dataclass(frozen=True, kw_only=True)
+class SeedingOutcome:
+    pair: Pair
+    breach: str = ""
+    """Empty if the pair has passed."""

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Callable
 from dataclasses import dataclass, field
 from functools import cached_property
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 import httpx
 
@@ -31,12 +31,10 @@ from clickhouse_byoc.operations.sql.target import (
 from clickhouse_byoc.operations.verification.endpoint import Endpoint
 from clickhouse_byoc.operations.verification.plan import Plan
 from clickhouse_byoc.operations.verification.polling import Poller
+from clickhouse_byoc.operations.verification.results import SeedingOutcome
 from clickhouse_byoc.operations.verification.site import Site
 from clickhouse_byoc.operations.warehouses.warehouses import Warehouses
 from clickhouse_byoc.sql.refusals import EXCEPTION_CODE
-
-if TYPE_CHECKING:
-    from clickhouse_byoc.operations.verification.seeding.replacement import Replacement
 
 USER = "default"
 SQL_TIMEOUT_S = 90.0
@@ -82,8 +80,8 @@ class Scratch:
     restores: bool = True
     seeds: bool = False
     """The resize also runs the first stages of the contract test of seeding."""
-    replacement: Replacement | None = None
-    """Set once the resize has begun that test."""
+    conclude_seeding: Callable[[], SeedingOutcome] | None = None
+    """Ends that test. It is set once the resize has begun it."""
     entrance: Endpoint | None = None
     """Set once a query from this machine has passed the endpoint."""
     own_addresses: list[str] = field(default_factory=list)

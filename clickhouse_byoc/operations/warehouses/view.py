@@ -10,10 +10,10 @@ from clickhouse_byoc.contract.documents import UNKNOWN, ReadOnlyDocument
 from clickhouse_byoc.contract.keeper_ensemble import MemberStatus
 from clickhouse_byoc.contract.keeper_recovery import Recovery
 from clickhouse_byoc.contract.model import Warehouse
-from clickhouse_byoc.contract.moments import optional_moment
 from clickhouse_byoc.contract.objects import requested_warehouse
 from clickhouse_byoc.contract.packed_parts import FIRST_VERSION, reads_packed_parts
 from clickhouse_byoc.contract.problems import Problem, problems_in
+from clickhouse_byoc.contract.timestamps import parse_optional_timestamp
 from clickhouse_byoc.contract.unreadable import parser
 from clickhouse_byoc.contract.warehouse_spec import can_pack_parts
 from clickhouse_byoc.contract.warehouse_status import EncryptionStatus, warehouse_status_of
@@ -93,7 +93,7 @@ def warehouse_view(document: ReadOnlyDocument) -> WarehouseView:
         credentials_secret=status.credentials_secret or warehouse.secret_name,
         data_keys=encryption.data_keys if warehouse.encryption else None,
         kms_keys=encryption.kms_key_arns,
-        created_at=optional_moment(document["metadata"].get("creationTimestamp")),
+        created_at=parse_optional_timestamp(document["metadata"].get("creationTimestamp")),
         conditions=conditions,
         problems=problems_in(status),
         keeper_data_lost=keeper.data_lost,

@@ -26,7 +26,7 @@ async def sent_lists(request: Request) -> dict[str, list[str]]:
     return {name: [str(each).strip() for each in form.getlist(name)] for name in form}
 
 
-Sent = Annotated[Form, Depends(sent_form)]
+FormDep = Annotated[Form, Depends(sent_form)]
 SentLists = Annotated[dict[str, list[str]], Depends(sent_lists)]
 
 

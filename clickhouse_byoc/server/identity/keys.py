@@ -1,4 +1,4 @@
-"""Creates, changes and deletes API keys."""
+"""Creates, changes and deletes API keys. `secrets.py` makes and hashes their secrets."""
 
 from __future__ import annotations
 

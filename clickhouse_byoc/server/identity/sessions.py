@@ -1,4 +1,7 @@
-"""Sessions of people in the console. A cookie holds the token, the database its hash."""
+"""Sessions of people in the console. A cookie holds the token, the database its hash.
+
+Their lifetime is the setting `session_lifetime`.
+"""
 
 from __future__ import annotations
 

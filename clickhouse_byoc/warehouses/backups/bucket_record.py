@@ -18,10 +18,10 @@ from clickhouse_byoc.contract.backup_record import (
     backup_status,
 )
 from clickhouse_byoc.contract.model import Deployment, Warehouse
-from clickhouse_byoc.contract.moments import optional_text
 from clickhouse_byoc.contract.names import FOUND_IN
 from clickhouse_byoc.contract.schemas.records import write
 from clickhouse_byoc.contract.separation import SEPARATE_PREFIX, SHARED_PREFIX, account_prefix
+from clickhouse_byoc.contract.timestamps import format_optional_timestamp
 from clickhouse_byoc.errors import UnreadableObjectError
 from clickhouse_byoc.warehouses.backups.storage import backup_place
 
@@ -57,7 +57,7 @@ def spec_of(backup: Backup) -> dict[str, Any]:
         "warehouse": backup.warehouse,
         "type": backup.requested_type.value,
         "trigger": backup.trigger.value,
-        "scheduledFor": optional_text(backup.scheduled_for),
+        "scheduledFor": format_optional_timestamp(backup.scheduled_for),
         "retentionHours": backup.retention and int(backup.retention.total_seconds()) // 3600,
     }
     return {key: value for key, value in spec.items() if value}

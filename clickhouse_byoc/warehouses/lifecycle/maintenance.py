@@ -3,8 +3,8 @@
 from datetime import datetime
 
 from clickhouse_byoc.contract.model import Warehouse
-from clickhouse_byoc.contract.moments import moment_text
 from clickhouse_byoc.contract.service_status import Phase
+from clickhouse_byoc.contract.timestamps import format_timestamp
 from clickhouse_byoc.scaling.renewal import defer, deferred_replicas, is_due
 from clickhouse_byoc.scaling.replicas import ObservedReplicas
 from clickhouse_byoc.scaling.upgrading import Currency
@@ -37,7 +37,7 @@ def release_conditions(
     when = (
         "is open, once the service runs"
         if window.is_open(now)
-        else f"opens at {moment_text(window.next_opening(now))}"
+        else f"opens at {format_timestamp(window.next_opening(now))}"
     )
     return [
         Condition(

@@ -6,11 +6,11 @@ from dataclasses import dataclass
 from datetime import datetime
 
 from clickhouse_byoc.contract.limits import UNIT_GIB
-from clickhouse_byoc.contract.moments import (
-    moment_text,
-    optional_moment,
-)
 from clickhouse_byoc.contract.names import GROUP
+from clickhouse_byoc.contract.timestamps import (
+    format_timestamp,
+    parse_optional_timestamp,
+)
 from clickhouse_byoc.scaling.precedence import TargetChange
 
 SCALED = f"{GROUP}/scaled"
@@ -24,7 +24,7 @@ def scaled_mark(change: TargetChange, *, units: int, replicas: int, now: datetim
         "rule": change.rule or None,
         "memoryGib": units * UNIT_GIB,
         "replicas": replicas,
-        "at": moment_text(now),
+        "at": format_timestamp(now),
     }
     return json.dumps({name: value for name, value in about.items() if value is not None})
 
@@ -47,7 +47,7 @@ def mark_from(annotations: Mapping[str, str]) -> Mark:
             units=units_of(about.get("memoryGib")),
             replicas=about.get("replicas"),
             rule=about.get("rule", ""),
-            at=optional_moment(about.get("at")),
+            at=parse_optional_timestamp(about.get("at")),
         )
     except (ValueError, AttributeError, TypeError):
         return Mark()

@@ -3,7 +3,7 @@
 import json
 from typing import Any
 
-from clickhouse_byoc.contract.moments import moment_text, optional_moment
+from clickhouse_byoc.contract.timestamps import format_timestamp, parse_optional_timestamp
 from clickhouse_byoc.scaling.seeds import Doubt, SeedPhase, SeedRecord
 
 MAX_DOUBT_CHARS = 1000
@@ -14,7 +14,7 @@ def seed_text(seed: SeedRecord) -> str:
     note: dict[str, Any] = {"phase": seed.phase.value, "source": seed.source}
     if seed.doubt:
         note |= {"why": seed.doubt.why[:MAX_DOUBT_CHARS], "final": seed.doubt.final}
-    return json.dumps(note | {name: moment_text(at) for name, at in moments.items() if at})
+    return json.dumps(note | {name: format_timestamp(at) for name, at in moments.items() if at})
 
 
 def seed_from(text: str) -> SeedRecord | None:
@@ -25,6 +25,6 @@ def seed_from(text: str) -> SeedRecord | None:
         phase=SeedPhase(note["phase"]),
         source=note["source"],
         doubt=Doubt(note["why"], final=note["final"]) if "why" in note else None,
-        doubted_since=optional_moment(note.get("doubtedSince")),
-        checked_at=optional_moment(note.get("checkedAt")),
+        doubted_since=parse_optional_timestamp(note.get("doubtedSince")),
+        checked_at=parse_optional_timestamp(note.get("checkedAt")),
     )

@@ -1,4 +1,4 @@
-"""State of a pipe as reported by its Kafka consumers."""
+"""State of a pipe as reported by its Kafka consumers. `KafkaSource.group_of` names their group."""
 
 import json
 import re

@@ -22,9 +22,9 @@ from clickhouse_byoc.contract.credentials import (
 )
 from clickhouse_byoc.contract.image_names import release_of
 from clickhouse_byoc.contract.model import Warehouse
-from clickhouse_byoc.contract.moments import moment_from, moment_text
 from clickhouse_byoc.contract.mysql import MYSQL_PROFILE, MYSQL_USER_PREFIX
 from clickhouse_byoc.contract.names import GROUP
+from clickhouse_byoc.contract.timestamps import format_timestamp, parse_timestamp
 from clickhouse_byoc.warehouses.manifests.parts import Manifest, metadata, warehouse_labels
 from clickhouse_byoc.warehouses.server.users import administrator
 from clickhouse_byoc.warehouses.server.xml_document import Node, xml_document
@@ -100,9 +100,9 @@ def next_accepted(
     if before is None or not overlap:
         return Accepted(current=wanted)
     if before.current != wanted:
-        until = moment_text(now + overlap)
+        until = format_timestamp(now + overlap)
         return Accepted(current=wanted, previous=before.current, until=until)
-    expired = bool(before.until) and now >= moment_from(before.until)
+    expired = bool(before.until) and now >= parse_timestamp(before.until)
     return Accepted(current=wanted) if expired else before
 
 

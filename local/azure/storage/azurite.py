@@ -14,7 +14,7 @@ OPTIONS = ("--disableTelemetry", "--inMemoryPersistence", "--skipApiVersionCheck
 KEEP_ALIVE = ("--blobKeepAliveTimeout", "3600")
 """Otherwise, after a long request, Azurite closes connections on which the next one is waiting."""
 LISTENING = re.compile(r"Azurite (\w+) service is successfully listening at (\S+)")
-PRELOAD = Path(__file__).with_name("behind_door.js")
+PRELOAD = Path(__file__).with_name("behind_gateway.js")
 
 
 @asynccontextmanager

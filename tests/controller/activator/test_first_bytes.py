@@ -19,7 +19,7 @@ from clickhouse_byoc.controller.activator.proxy_header import (
     BadProxyHeaderError,
     read_proxy_header,
 )
-from tests.controller.activator.door import HOST, NATIVE, QUERY, client_hello
+from tests.controller.activator.harness import HOST, NATIVE, QUERY, client_hello
 
 HELLO = client_hello(HOST)
 NAMELESS = client_hello(None)

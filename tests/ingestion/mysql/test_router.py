@@ -19,7 +19,7 @@ import pytest
 from clickhouse_byoc.contract.ports import MYSQL_PORT, MYSQL_TLS_PORT
 from clickhouse_byoc.ingress.routes import RoutedService
 from clickhouse_byoc.local.debian import libraries_beside
-from tests.controller.activator.door import open_door, run
+from tests.controller.activator.harness import run, start_activator
 from tests.ingestion.mysql.mariadb import PASSWORD, running_mariadb
 from tests.ingress.mysql_client import ANY_NAME, TRUSTED, ask, log_in
 from tests.ingress.proxy import DOMAIN, Proxy, free_address, running_proxy, service
@@ -299,16 +299,16 @@ def test_a_login_wakes_a_service_and_nothing_less_does(proxy: Proxy) -> None:
         assert "allow-list" in reached(proxy, MAIN)
 
     async def scenario() -> None:
-        async with open_door() as door:
+        async with start_activator() as activator:
             # No Kubernetes Service leads to the activator's port for native clients: they are one.
-            door.cluster.show(port=MYSQL_PORT - 1, mysql=True)
-            door.cluster.replica = ADDRESSES["lake-main"]
-            asleep = {"lake-main": door.address}
+            activator.cluster.show(port=MYSQL_PORT - 1, mysql=True)
+            activator.cluster.replica = ADDRESSES["lake-main"]
+            asleep = {"lake-main": activator.address}
             proxy.give(service("main", "10.0.0.0/8", mysql=True), addresses=asleep)
             await asyncio.to_thread(knock)
-            assert door.cluster.calls == []
+            assert activator.cluster.calls == []
             proxy.give(*BOTH, addresses=asleep)
             assert await asyncio.to_thread(reached, proxy, MAIN) == "main"
-            assert door.cluster.calls == [("main", "abc")]
+            assert activator.cluster.calls == [("main", "abc")]
 
     run(scenario)

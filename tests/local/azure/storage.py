@@ -1,4 +1,4 @@
-"""The storage door and Azurite without the rest of the local Azure. A fake gate has the accounts
+"""The storage gateway and Azurite without the rest of the local Azure. A fake gate has the accounts
 and roles, and a fake Entra ID exchanges any assertion for a token of the client that is named."""
 
 from __future__ import annotations
@@ -20,8 +20,8 @@ from aiohttp import web
 
 from clickhouse_byoc.clouds.azure import endpoints
 from clickhouse_byoc.local import catalog
-from clickhouse_byoc.local.azure.storage.door import serve_storage
 from clickhouse_byoc.local.azure.storage.gate import InvalidTokenError, Need
+from clickhouse_byoc.local.azure.storage.gateway import serve_storage
 from clickhouse_byoc.local.obtain import obtain
 from clickhouse_byoc.local.pki import Authority
 

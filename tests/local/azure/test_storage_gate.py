@@ -1,4 +1,4 @@
-"""The storage door with the roles of the local Azure."""
+"""The storage gateway with the roles of the local Azure."""
 
 from __future__ import annotations
 

@@ -20,7 +20,7 @@ from clickhouse_byoc.local.gcp.metadata.identity import USER, PodAccount, Projec
 from clickhouse_byoc.local.gcp.metadata.identity_tokens import IdentityTokens
 from clickhouse_byoc.local.gcp.metadata.server import Metadata, MetadataServer
 from clickhouse_byoc.local.gcp.storage.access import StoredBuckets
-from clickhouse_byoc.local.gcp.storage.door import StorageApplication
+from clickhouse_byoc.local.gcp.storage.gateway import StorageApplication
 from clickhouse_byoc.local.gcp.storage.serving import serve_in_threads
 from clickhouse_byoc.local.gcp.store import Store
 
@@ -90,8 +90,8 @@ class StandIns:
 @contextmanager
 def storage(stand_ins: StandIns) -> Iterator[str]:
     """Its address."""
-    door = StorageApplication(StoredBuckets(stand_ins.store), stand_ins.tokens.get)
-    with serve_in_threads(door, "127.0.0.1") as url:
+    gateway = StorageApplication(StoredBuckets(stand_ins.store), stand_ins.tokens.get)
+    with serve_in_threads(gateway, "127.0.0.1") as url:
         yield url
 
 

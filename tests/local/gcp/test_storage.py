@@ -1,4 +1,4 @@
-"""The door refuses what Cloud Storage refuses, in Google's form."""
+"""The gateway refuses what Cloud Storage refuses, in Google's form."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ import pytest
 from werkzeug.test import Client
 
 from clickhouse_byoc.local.gcp.storage.access import StoredBuckets
-from clickhouse_byoc.local.gcp.storage.door import StorageApplication
+from clickhouse_byoc.local.gcp.storage.gateway import StorageApplication
 from tests.local.gcp.stand_ins import StandIns, binding
 
 WRITER, READER = "serviceAccount:writer@acme.iam.gserviceaccount.com", "user:reader@example.com"

@@ -15,7 +15,7 @@ from clickhouse_byoc.local.gcp.access.identity import OWNER, member_of, new_toke
 from clickhouse_byoc.local.gcp.cloud import Cloud
 from clickhouse_byoc.local.gcp.metadata.accounts import RemoteAccounts
 from clickhouse_byoc.local.gcp.storage.access import StoredBuckets
-from clickhouse_byoc.local.gcp.storage.door import StorageApplication
+from clickhouse_byoc.local.gcp.storage.gateway import StorageApplication
 from clickhouse_byoc.local.gcp.storage.serving import serve_in_threads
 from tests.local.gcp.clients import PROJECT, client
 from tests.local.gcp.stand_ins import api
@@ -32,10 +32,10 @@ def api_url(cloud: Cloud) -> Iterator[str]:
 def test_a_bucket_from_its_creation_to_its_deletion(
     cloud: Cloud, api_url: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    door = StorageApplication(
+    gateway = StorageApplication(
         StoredBuckets(cloud.store), lambda token: member_of(token, time.time()), api_url=api_url
     )
-    with serve_in_threads(door, "127.0.0.1") as url:
+    with serve_in_threads(gateway, "127.0.0.1") as url:
         monkeypatch.setenv("STORAGE_EMULATOR_HOST", url)
         owner = Credentials(new_token(OWNER, time.time() + 60))
         storage = Client(project=PROJECT, credentials=owner)

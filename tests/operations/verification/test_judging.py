@@ -26,13 +26,13 @@ from clickhouse_byoc.operations.verification.checks.metrics import ScrapeResult
 from clickhouse_byoc.operations.verification.checks.network import Paths
 from clickhouse_byoc.operations.verification.checks.renewal import Renewal
 from clickhouse_byoc.operations.verification.checks.resize import Load, Resize
-from clickhouse_byoc.operations.verification.checks.seeding import SeedingOutcome, record_outcome
+from clickhouse_byoc.operations.verification.checks.seeding import record_outcome
 from clickhouse_byoc.operations.verification.checks.sequence import CHECKS
 from clickhouse_byoc.operations.verification.checks.sleep import Sleep
 from clickhouse_byoc.operations.verification.checks.start import Start, permanent_failure
 from clickhouse_byoc.operations.verification.checks.storage import StorageResult
 from clickhouse_byoc.operations.verification.plan import Size
-from clickhouse_byoc.operations.verification.results import Status
+from clickhouse_byoc.operations.verification.results import SeedingOutcome, Status
 from clickhouse_byoc.operations.verification.scratch import Answer
 from clickhouse_byoc.seeding.contract_results import Pair
 

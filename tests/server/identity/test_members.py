@@ -1,7 +1,7 @@
 import pytest
 from starlette.testclient import TestClient
 
-from clickhouse_byoc.server.identity.founding import bootstrap_organization
+from clickhouse_byoc.server.identity.bootstrap import bootstrap_organization
 from clickhouse_byoc.server.settings import Mail
 from tests.server.conftest import PASSWORD, Api, no_cluster, open_plane
 from tests.server.identity.holders import activities, error, new_role, result, role_id

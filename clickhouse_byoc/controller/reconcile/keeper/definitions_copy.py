@@ -7,7 +7,7 @@ from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.contract.keeper_ensemble import COUNTED_STANDINGS, Standing
 from clickhouse_byoc.contract.keeper_recovery import RecoveryPhase
 from clickhouse_byoc.contract.model import Warehouse
-from clickhouse_byoc.contract.moments import moment_text
+from clickhouse_byoc.contract.timestamps import format_timestamp
 from clickhouse_byoc.controller.cluster import WarehouseObservation
 from clickhouse_byoc.controller.keeper_recovery.definitions import DefinitionsCopy
 from clickhouse_byoc.controller.keeper_recovery.tools import RecoveryTools
@@ -50,7 +50,7 @@ def check_keeper(
             tools.copies.store(warehouse, copy)
     except ClusterError as error:
         return KeeperCheck(data=data, copied=copy_condition("CopyFailed", str(error)))
-    changed = f"last changed at {moment_text(copy.changed_at)}" if copy else ""
+    changed = f"last changed at {format_timestamp(copy.changed_at)}" if copy else ""
     return KeeperCheck(data=data, copied=copy_condition("Copied", changed))
 
 

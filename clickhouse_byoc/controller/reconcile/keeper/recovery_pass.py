@@ -15,7 +15,7 @@ from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.contract.keeper_ensemble import Standing
 from clickhouse_byoc.contract.keeper_recovery import Recovery, RecoveryPhase, limit_notes
 from clickhouse_byoc.contract.model import Service, Warehouse
-from clickhouse_byoc.contract.moments import moment_text
+from clickhouse_byoc.contract.timestamps import format_timestamp
 from clickhouse_byoc.controller.cluster import Login, Peer, WarehouseObservation
 from clickhouse_byoc.controller.keeper_recovery.definitions import ACCESS
 from clickhouse_byoc.controller.keeper_recovery.tools import RecoveryTools
@@ -147,7 +147,7 @@ class RecoveryPass:
         if copy is not None:
             note = (
                 "users, roles, grants, functions, named collections and workloads are as they"
-                f" were at {moment_text(copy.changed_at)}, when their copy last changed"
+                f" were at {format_timestamp(copy.changed_at)}, when their copy last changed"
             )
         notes = limit_notes([note, *recovery.notes])
         return replace(recovery, phase=RecoveryPhase.RESTORING, message="", notes=notes)
@@ -177,7 +177,7 @@ class RecoveryPass:
             keeper_address=self.keeper_address,
             peers=[each.peer for each in ready],
             current={each.seen.rid for each in ready if each.current},
-            name=moment_text(recovery.started_at),
+            name=format_timestamp(recovery.started_at),
             logs_since=recovery.renumbered_at,
         )
         if ready and (remaining := self.tools.replicas.advance(work)):

@@ -8,12 +8,14 @@ import threading
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass, field
+from functools import partial
 from itertools import count
 
 from clickhouse_byoc.contract.service_status import State
 from clickhouse_byoc.errors import OperationError
 from clickhouse_byoc.operations.services.changes import Memory
 from clickhouse_byoc.operations.verification.checks.check import Check
+from clickhouse_byoc.operations.verification.checks.seeding import conclude
 from clickhouse_byoc.operations.verification.checks.start import NODES, wait_for_replicas
 from clickhouse_byoc.operations.verification.plan import FIRST_SIZE, Size
 from clickhouse_byoc.operations.verification.results import Verdict, failed, ok
@@ -53,13 +55,18 @@ def observe_resize(scratch: Scratch) -> Resize:
     table = f"CREATE TABLE {TABLE} (batch UInt32, id UInt64) ORDER BY (batch, id)"
     scratch.ask_replica(first, table).require()
     scratch.ask_replica(second, "SYSTEM SYNC DATABASE REPLICA default").require()
-    if scratch.seeds and wanted.memory_gib != FIRST_SIZE.memory_gib:
-        scratch.replacement = new_replacement(scratch)
-        scratch.replacement.prepare()
+    replacement = (
+        new_replacement(scratch)
+        if scratch.seeds and wanted.memory_gib != FIRST_SIZE.memory_gib
+        else None
+    )
+    if replacement:
+        scratch.conclude_seeding = partial(conclude, replacement)
+        replacement.prepare()
     with running_load(scratch.ask_service) as load:
         scratch.services.scale(scratch.name, wanted.replicas, Memory(now=wanted.memory_gib))
-        if scratch.replacement:
-            scratch.replacement.accompany()
+        if replacement:
+            replacement.accompany()
         try:
             view = wait_for_replicas(scratch)
         except OperationError as error:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from contextlib import suppress
-from dataclasses import dataclass
 from datetime import UTC, datetime
 from functools import partial
 
@@ -17,7 +16,13 @@ from clickhouse_byoc.operations.services.services import new_token
 from clickhouse_byoc.operations.verification.checks.check import Check
 from clickhouse_byoc.operations.verification.checks.resize import REPORT
 from clickhouse_byoc.operations.verification.plan import FIRST_SIZE
-from clickhouse_byoc.operations.verification.results import Verdict, failed, not_checked, ok
+from clickhouse_byoc.operations.verification.results import (
+    SeedingOutcome,
+    Verdict,
+    failed,
+    not_checked,
+    ok,
+)
 from clickhouse_byoc.operations.verification.scratch import Scratch
 from clickhouse_byoc.operations.verification.seeding.replacement import (
     Replacement,
@@ -31,20 +36,15 @@ from clickhouse_byoc.seeding.contract_results import Finding, Pair, Result
 UNDECIDED = f"Nothing was recorded. {REPORT}"
 
 
-@dataclass(frozen=True, kw_only=True)
-class SeedingOutcome:
-    pair: Pair
-    breach: str = ""
-    """Empty if the pair has passed."""
-
-
 def observe_seeding(scratch: Scratch) -> SeedingOutcome | Verdict:
     """Continues with the replicas of the resize, if that has replaced them."""
     if release_of(image_of_service(scratch)) is None:
         return not_checked(
             "The tag of the server's image is not a version.", "Use `--server-version VERSION`."
         )
-    return conclude(scratch.replacement or replace_replicas(scratch))
+    if scratch.conclude_seeding:
+        return scratch.conclude_seeding()
+    return conclude(replace_replicas(scratch))
 
 
 def observe_upgrade(scratch: Scratch) -> SeedingOutcome | Verdict:

@@ -9,8 +9,8 @@ from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 
 from clickhouse_byoc.contract.documents import Document
-from clickhouse_byoc.contract.moments import optional_moment
 from clickhouse_byoc.contract.names import NAMESPACE
+from clickhouse_byoc.contract.timestamps import parse_optional_timestamp
 from clickhouse_byoc.errors import OperationError
 from clickhouse_byoc.operations.clouds import CLOUDS
 from clickhouse_byoc.operations.deployments.cluster_state import first_reason
@@ -129,7 +129,7 @@ def waiting_state(container: Document) -> Document:
 def permanent_failure(pods: Sequence[Document], now: datetime) -> str:
     """A new node can fail its first pulls, and a server its first start."""
     for pod in pods:
-        started = optional_moment((pod.get("status") or {}).get("startTime")) or now
+        started = parse_optional_timestamp((pod.get("status") or {}).get("startTime")) or now
         is_old = now - started >= PULL_TIMEOUT
         for container in containers_of(pod):
             name = f"{container['name']} of {pod['metadata']['name']}"

@@ -9,7 +9,7 @@ from uuid import UUID
 from fastapi import APIRouter
 from starlette.responses import Response
 
-from clickhouse_byoc.server.console.forms import Sent, SentLists, at_least_one, number
+from clickhouse_byoc.server.console.forms import FormDep, SentLists, at_least_one, number
 from clickhouse_byoc.server.console.page import Opened, Page
 from clickhouse_byoc.server.console.public_api import RefusedError
 
@@ -74,7 +74,7 @@ async def request(page: Opened, sent: SentLists) -> Response:
 
 
 @router.post("/{infrastructure_id}")
-async def change_policy(page: Opened, infrastructure_id: UUID, form: Sent) -> Response:
+async def change_policy(page: Opened, infrastructure_id: UUID, form: FormDep) -> Response:
     """When requests are approved automatically."""
     body: dict[str, Any] = {"mode": form.get("mode")}
     path = f"{page.home}/byocInfrastructure/{infrastructure_id}/customerAuthorizedAccess"
@@ -88,7 +88,7 @@ async def change_policy(page: Opened, infrastructure_id: UUID, form: Sent) -> Re
 
 
 @router.post("/{infrastructure_id}/{name}")
-async def decide(page: Opened, infrastructure_id: UUID, name: str, form: Sent) -> Response:
+async def decide(page: Opened, infrastructure_id: UUID, name: str, form: FormDep) -> Response:
     decision = form.get("decision", "")
     path = f"{page.home}/accessRequests/{infrastructure_id}/{quote(name, safe='')}"
     try:

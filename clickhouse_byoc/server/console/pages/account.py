@@ -7,7 +7,7 @@ from typing import Any
 from fastapi import APIRouter
 from starlette.responses import Response
 
-from clickhouse_byoc.server.console.forms import Sent
+from clickhouse_byoc.server.console.forms import FormDep
 from clickhouse_byoc.server.console.page import Opened, Page
 from clickhouse_byoc.server.console.pages.sign_in import redirect
 from clickhouse_byoc.server.console.public_api import RefusedError
@@ -37,7 +37,7 @@ async def show(page: Page, **values: Any) -> Response:
 
 
 @router.post("/password")
-async def change_password(page: Opened, form: Sent) -> Response:
+async def change_password(page: Opened, form: FormDep) -> Response:
     """The API ends all sessions of the person, and begins a new one for this browser."""
     old, new, repeated = (form.get(name, "") for name in ("old", "new", "repeated"))
     if new != repeated:

@@ -10,8 +10,8 @@ from fastapi import APIRouter
 from starlette.responses import Response
 
 from clickhouse_byoc.contract.limits import PERIOD_HOURS, RETENTION_HOURS
-from clickhouse_byoc.server.console.forms import Sent, number
-from clickhouse_byoc.server.console.pages.service import SERVICE_PATH, ServicePage, Shown
+from clickhouse_byoc.server.console.forms import FormDep, number
+from clickhouse_byoc.server.console.pages.service import SERVICE_PATH, ServicePage, ServicePageDep
 from clickhouse_byoc.server.console.pages.submitting import lead_back, submit
 
 router = APIRouter(prefix=SERVICE_PATH + "/backups")
@@ -33,12 +33,12 @@ lead_back(
 
 
 @router.get("")
-async def backups(shown: Shown) -> Response:
+async def backups(shown: ServicePageDep) -> Response:
     return await show_backups(shown)
 
 
 @router.get("/status")
-async def status(shown: Shown) -> Response:
+async def status(shown: ServicePageDep) -> Response:
     """The part that refreshes itself."""
     return await show_backups(shown, template="backups_status.html")
 
@@ -66,7 +66,7 @@ on_backups = partial(submit, then="/backups", or_show=show_backups)
 
 
 @router.post("/new")
-async def back_up(shown: Shown, form: Sent) -> Response:
+async def back_up(shown: ServicePageDep, form: FormDep) -> Response:
     async def send() -> None:
         body = {"full": form.get("type") == "full", "retentionInHours": number(form, "keep")}
         await shown.page.api.post(f"{shown.api_path}/backups", body)
@@ -75,7 +75,7 @@ async def back_up(shown: Shown, form: Sent) -> Response:
 
 
 @router.post("/plan")
-async def plan_backups(shown: Shown, form: Sent) -> Response:
+async def plan_backups(shown: ServicePageDep, form: FormDep) -> Response:
     async def send() -> None:
         body = {
             "backupPeriodInHours": number(form, "period"),
@@ -88,32 +88,32 @@ async def plan_backups(shown: Shown, form: Sent) -> Response:
 
 
 @router.post("/drill")
-async def start_drill(shown: Shown, form: Sent) -> Response:
+async def start_drill(shown: ServicePageDep, form: FormDep) -> Response:
     body = {"backupId": form.get("backup") or None}
     send = partial(shown.page.api.post, f"{shown.api_path}/drill", body)
     return await on_backups(shown, send, notice="drilling")
 
 
 @router.post("/cancel-drill")
-async def cancel_drill(shown: Shown) -> Response:
+async def cancel_drill(shown: ServicePageDep) -> Response:
     send = partial(shown.page.api.delete, f"{shown.api_path}/drill")
     return await on_backups(shown, send, notice="drill_cancelled")
 
 
 @router.post("/cancel-restore")
-async def cancel_restore(shown: Shown) -> Response:
+async def cancel_restore(shown: ServicePageDep) -> Response:
     send = partial(shown.page.api.delete, f"{shown.api_path}/tableRestore")
     return await on_backups(shown, send, notice="restore_cancelled")
 
 
 @router.post("/activate")
-async def activate(shown: Shown) -> Response:
+async def activate(shown: ServicePageDep) -> Response:
     send = partial(shown.page.api.post, f"{shown.api_path}/activation")
     return await on_backups(shown, send, notice="activating")
 
 
 @router.get("/{backup_id}")
-async def backup(shown: Shown, backup_id: UUID) -> Response:
+async def backup(shown: ServicePageDep, backup_id: UUID) -> Response:
     return await show_backup(shown, backup_id)
 
 
@@ -125,7 +125,7 @@ async def show_backup(shown: ServicePage, backup_id: UUID, **values: Any) -> Res
 
 
 @router.post("/{backup_id}/tables")
-async def restore_tables(shown: Shown, backup_id: UUID, form: Sent) -> Response:
+async def restore_tables(shown: ServicePageDep, backup_id: UUID, form: FormDep) -> Response:
     kind = "database" if form.get("kind") == "database" else "table"
     body = {
         kind: form.get("source", ""),
@@ -138,6 +138,6 @@ async def restore_tables(shown: Shown, backup_id: UUID, form: Sent) -> Response:
 
 
 @router.post("/{backup_id}/delete")
-async def delete(shown: Shown, backup_id: UUID) -> Response:
+async def delete(shown: ServicePageDep, backup_id: UUID) -> Response:
     send = partial(shown.page.api.delete, f"{shown.api_path}/backups/{backup_id}")
     return await on_backups(shown, send, notice="deleted")

@@ -13,8 +13,8 @@ from starlette.responses import Response
 from clickhouse_byoc.contract.credentials import DEFAULT_USER
 from clickhouse_byoc.contract.mysql import mysql_user
 from clickhouse_byoc.server.console.connecting import CA_FILE, snippets
-from clickhouse_byoc.server.console.forms import Sent, one_line
-from clickhouse_byoc.server.console.pages.service import SERVICE_PATH, ServicePage, Shown
+from clickhouse_byoc.server.console.forms import FormDep, one_line
+from clickhouse_byoc.server.console.pages.service import SERVICE_PATH, ServicePage, ServicePageDep
 from clickhouse_byoc.server.console.pages.submitting import lead_back, submit
 from clickhouse_byoc.server.console.public_api import RefusedError
 from clickhouse_byoc.server.identity.permissions import Permission
@@ -26,7 +26,7 @@ lead_back(router, "/allow", to="/connect")
 
 
 @router.get("")
-async def connect(shown: Shown, reach: str = "", user: str = "") -> Response:
+async def connect(shown: ServicePageDep, reach: str = "", user: str = "") -> Response:
     return await show_connect(shown, reach=reach, user=user)
 
 
@@ -67,7 +67,7 @@ async def user_names(shown: ServicePage, service: Mapping[str, Any]) -> list[str
 
 
 @router.get(f"/{CA_FILE}")
-async def ca_certificate(shown: Shown) -> Response:
+async def ca_certificate(shown: ServicePageDep) -> Response:
     certificate = (await shown.page.get(f"{shown.path}/connection")).get("caCertificate")
     if certificate is None:
         raise RefusedError(404, "This infrastructure has not published a CA certificate.")
@@ -76,7 +76,7 @@ async def ca_certificate(shown: Shown) -> Response:
 
 
 @router.post("/allow")
-async def allow_address(shown: Shown, form: Sent) -> Response:
+async def allow_address(shown: ServicePageDep, form: FormDep) -> Response:
     """Only adds, so that it cannot undo what someone else has changed."""
 
     async def send() -> None:

@@ -11,7 +11,7 @@ from starlette.responses import Response
 
 from clickhouse_byoc.contract.limits import API_IDLING, CONSOLE_REPLICAS, DEFAULT_IDLE_MINUTES
 from clickhouse_byoc.server.console.allowlist import chosen_allowlist
-from clickhouse_byoc.server.console.forms import Form, Sent, number
+from clickhouse_byoc.server.console.forms import Form, FormDep, number
 from clickhouse_byoc.server.console.page import Opened, Page
 from clickhouse_byoc.server.console.public_api import RefusedError
 
@@ -63,7 +63,7 @@ async def show_form(page: Page, values: Form, **more: Any) -> Response:
 
 
 @router.post("/new")
-async def create(page: Opened, form: Sent) -> Response:
+async def create(page: Opened, form: FormDep) -> Response:
     """The answer holds the password, which is shown only once."""
     if page.is_resent:
         return page.redirect("/services", "resent")
@@ -81,7 +81,7 @@ async def create(page: Opened, form: Sent) -> Response:
 
 
 @router.post("/estimate")
-async def estimate(page: Opened, form: Sent) -> Response:
+async def estimate(page: Opened, form: FormDep) -> Response:
     """Part of the form: what the service would add to the bill."""
     try:
         found = await page.api.post(f"{page.home}/estimate", await request_body(page, form))

@@ -11,7 +11,7 @@ from starlette.responses import Response
 
 from clickhouse_byoc.contract.limits import CONSOLE_REPLICAS
 from clickhouse_byoc.server.console.allowlist import chosen_allowlist
-from clickhouse_byoc.server.console.forms import Form, Sent, number
+from clickhouse_byoc.server.console.forms import Form, FormDep, number
 from clickhouse_byoc.server.console.page import Opened, Page
 from clickhouse_byoc.server.console.pages.infrastructure import live_values, reload_when_settled
 from clickhouse_byoc.server.console.public_api import RefusedError
@@ -34,7 +34,7 @@ async def first_service(page: Opened, infrastructure_id: UUID) -> Response:
 
 
 @router.post("/service")
-async def create(page: Opened, infrastructure_id: UUID, form: Sent) -> Response:
+async def create(page: Opened, infrastructure_id: UUID, form: FormDep) -> Response:
     """The answer holds the password, which is shown only once."""
     if page.is_resent:
         return page.redirect(f"/infrastructure/new/{infrastructure_id}/service", "resent")

@@ -20,7 +20,7 @@ from clickhouse_byoc.server.console.charts import (
 )
 from clickhouse_byoc.server.console.health_figures import infrastructure_figures, service_figures
 from clickhouse_byoc.server.console.page import Opened, Page
-from clickhouse_byoc.server.console.pages.service import SERVICE_PATH, Shown, age_of
+from clickhouse_byoc.server.console.pages.service import SERVICE_PATH, ServicePageDep, age_of
 
 SERVICE = SERVICE_PATH + "/health"
 INFRASTRUCTURE = "/organizations/{organization_id}/infrastructure/{infrastructure_id}/health"
@@ -36,7 +36,7 @@ router = APIRouter()
 
 
 @router.get(SERVICE)
-async def health(shown: Shown, hours: float | None = None) -> Response:
+async def health(shown: ServicePageDep, hours: float | None = None) -> Response:
     age = age_of((await shown.page.get(shown.path))["createdAt"])
     status = await shown.page.get(f"{shown.path}/status")
     rests = status["phase"] in RESTING_PHASES and "since" in status
@@ -45,14 +45,14 @@ async def health(shown: Shown, hours: float | None = None) -> Response:
 
 
 @router.get(SERVICE + "/verdict")
-async def verdict(shown: Shown) -> Response:
+async def verdict(shown: ServicePageDep) -> Response:
     found = await shown.page.get(f"{shown.path}/health")
     figures = service_figures(found["figures"])
     return await shown.render("health_verdict.html", health=found, figures=figures)
 
 
 @router.get(SERVICE + "/charts")
-async def service_charts(shown: Shown, hours: float | None = None) -> Response:
+async def service_charts(shown: ServicePageDep, hours: float | None = None) -> Response:
     return show_charts(shown.page, await shown.panels(choose_range(hours)))
 
 

@@ -11,7 +11,7 @@ from fastapi import APIRouter
 from starlette.responses import Response
 
 from clickhouse_byoc.server.console.build_progress import BUSY_STATES, build_progress
-from clickhouse_byoc.server.console.forms import Sent, tags
+from clickhouse_byoc.server.console.forms import FormDep, tags
 from clickhouse_byoc.server.console.page import Opened, Page
 from clickhouse_byoc.server.console.pages.infrastructure_wizard import (
     administrators,
@@ -82,7 +82,7 @@ def reload_when_settled(page: Page, values: dict[str, Any]) -> Response | None:
 
 
 @router.post("/{infrastructure_id}")
-async def change(page: Opened, infrastructure_id: UUID, form: Sent) -> Response:
+async def change(page: Opened, infrastructure_id: UUID, form: FormDep) -> Response:
     """The form of a stack that people maintain has only the name."""
     body: dict[str, Any] = {"displayName": form.get("name", "")}
     if "tags" in form:
@@ -98,7 +98,7 @@ async def change(page: Opened, infrastructure_id: UUID, form: Sent) -> Response:
 
 
 @router.post("/{infrastructure_id}/retry")
-async def retry(page: Opened, infrastructure_id: UUID, form: Sent) -> Response:
+async def retry(page: Opened, infrastructure_id: UUID, form: FormDep) -> Response:
     await page.api.post(f"{page.home}/byocInfrastructure/{infrastructure_id}/retry")
     if form.get("from") == "wizard":
         return page.redirect(f"/infrastructure/new/{infrastructure_id}/build")
@@ -106,7 +106,7 @@ async def retry(page: Opened, infrastructure_id: UUID, form: Sent) -> Response:
 
 
 @router.post("/{infrastructure_id}/delete")
-async def delete(page: Opened, infrastructure_id: UUID, form: Sent) -> Response:
+async def delete(page: Opened, infrastructure_id: UUID, form: FormDep) -> Response:
     data = "delete" if form.get("data") == "delete" else "keep"
     try:
         await page.api.delete(f"{page.home}/byocInfrastructure/{infrastructure_id}?data={data}")

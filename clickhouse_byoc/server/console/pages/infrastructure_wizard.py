@@ -9,7 +9,7 @@ from uuid import UUID
 from fastapi import APIRouter
 from starlette.responses import Response
 
-from clickhouse_byoc.server.console.forms import Sent, SentLists, tags
+from clickhouse_byoc.server.console.forms import FormDep, SentLists, tags
 from clickhouse_byoc.server.console.page import Opened, Page
 from clickhouse_byoc.server.console.public_api import RefusedError
 from clickhouse_byoc.server.console.wizard.clouds import WIZARDS
@@ -77,7 +77,7 @@ def is_started(draft: Draft) -> bool:
 
 
 @router.post("")
-async def begin(page: Opened, form: Sent) -> Response:
+async def begin(page: Opened, form: FormDep) -> Response:
     """Going back in the browser and choosing again leaves no empty draft behind."""
     body = {"cloudProvider": form.get("cloudProvider")}
     try:
@@ -92,7 +92,7 @@ async def begin(page: Opened, form: Sent) -> Response:
 
 
 @router.post("/template")
-async def template(page: Opened, form: Sent) -> Response:
+async def template(page: Opened, form: FormDep) -> Response:
     """A file for the person who owns the account."""
     templates = WIZARDS[form["cloud"]].templates if form.get("cloud") in WIZARDS else ()
     wanted = next((each for each in templates if each.tool == form.get("tool")), None)
@@ -143,7 +143,7 @@ async def open_step(page: Opened, draft_id: UUID, step: DraftStep) -> Response:
 
 @router.post("/{draft_id}/{step}")
 async def finish_step(
-    page: Opened, draft_id: UUID, step: DraftStep, form: Sent, lists: SentLists
+    page: Opened, draft_id: UUID, step: DraftStep, form: FormDep, lists: SentLists
 ) -> Response:
     """`go` is back, leave, or stay while the person types. Without it, the step has to be done."""
     draft, go = await find_draft(page, draft_id), form.get("go", "")

@@ -9,7 +9,13 @@ from uuid import UUID
 from fastapi import APIRouter
 from starlette.responses import Response
 
-from clickhouse_byoc.server.console.forms import Sent, SentLists, access_list, at_least_one, number
+from clickhouse_byoc.server.console.forms import (
+    FormDep,
+    SentLists,
+    access_list,
+    at_least_one,
+    number,
+)
 from clickhouse_byoc.server.console.page import Opened, Page
 from clickhouse_byoc.server.console.public_api import RefusedError
 from clickhouse_byoc.server.console.role_texts import describe_roles
@@ -51,7 +57,7 @@ async def create(page: Opened, sent: SentLists) -> Response:
 
 
 @router.post("/{key_id}")
-async def change(page: Opened, key_id: UUID, form: Sent) -> Response:
+async def change(page: Opened, key_id: UUID, form: FormDep) -> Response:
     path = f"{page.home}/keys/{key_id}"
     try:
         if form.get("state") == "deleted":

@@ -8,7 +8,7 @@ from typing import Any
 from fastapi import APIRouter
 from starlette.responses import Response
 
-from clickhouse_byoc.server.console.pages.service import Shown
+from clickhouse_byoc.server.console.pages.service import ServicePageDep
 from clickhouse_byoc.server.console.public_api import RefusedError
 
 router = APIRouter(prefix="/organizations/{organization_id}/services/{service_id}/logs")
@@ -33,7 +33,7 @@ OWN_TIME = re.compile(r"^\d{4}\.\d\d\.\d\d \d\d:\d\d:\d\d\.\d+ ")
 
 @router.get("")
 async def logs(
-    shown: Shown, text: str = "", minutes: int = 60, replica: str = "", level: str = ""
+    shown: ServicePageDep, text: str = "", minutes: int = 60, replica: str = "", level: str = ""
 ) -> Response:
     chosen = minutes if minutes in RANGES else 60
     asked = {"minutes": chosen, "text": text, "replica": replica or None, "limit": MAX_LINES}

@@ -9,8 +9,8 @@ from fastapi import APIRouter
 from starlette.responses import Response
 
 from clickhouse_byoc.server.console.allowlist import allowlist_change, allowlist_fields
-from clickhouse_byoc.server.console.forms import Sent
-from clickhouse_byoc.server.console.pages.service import SERVICE_PATH, ServicePage, Shown
+from clickhouse_byoc.server.console.forms import FormDep
+from clickhouse_byoc.server.console.pages.service import SERVICE_PATH, ServicePage, ServicePageDep
 from clickhouse_byoc.server.console.pages.submitting import lead_back, submit
 
 router = APIRouter(prefix=SERVICE_PATH + "/network")
@@ -18,7 +18,7 @@ lead_back(router, "/mysql", to="/network")
 
 
 @router.get("")
-async def network(shown: Shown) -> Response:
+async def network(shown: ServicePageDep) -> Response:
     return await show_network(shown)
 
 
@@ -34,7 +34,7 @@ async def show_network(shown: ServicePage, **values: Any) -> Response:
 
 
 @router.post("")
-async def change_network(shown: Shown, form: Sent) -> Response:
+async def change_network(shown: ServicePageDep, form: FormDep) -> Response:
     async def send() -> None:
         service = await shown.page.get(shown.path)
         if change := allowlist_change(service["ipAccessList"], form):
@@ -44,7 +44,7 @@ async def change_network(shown: Shown, form: Sent) -> Response:
 
 
 @router.post("/mysql")
-async def switch_mysql(shown: Shown, form: Sent) -> Response:
+async def switch_mysql(shown: ServicePageDep, form: FormDep) -> Response:
     endpoint = {"protocol": "mysql", "enabled": form.get("mysql") == "on"}
     send = partial(shown.page.api.patch, shown.api_path, {"endpoints": [endpoint]})
     return await submit(shown, send, then="/network", or_show=show_network)

@@ -9,7 +9,12 @@ from fastapi import APIRouter
 from starlette.responses import Response
 
 from clickhouse_byoc.operations.services.change_steps import LEAVING
-from clickhouse_byoc.server.console.pages.service import SERVICE_PATH, ServicePage, Shown, age_of
+from clickhouse_byoc.server.console.pages.service import (
+    SERVICE_PATH,
+    ServicePage,
+    ServicePageDep,
+    age_of,
+)
 from clickhouse_byoc.server.console.timeline import timeline
 
 router = APIRouter(prefix=SERVICE_PATH)
@@ -24,12 +29,12 @@ LANES = {"Serving": "serving", "Stopped": "resting", "Stopping": "resting"} | di
 
 
 @router.get("")
-async def overview(shown: Shown) -> Response:
+async def overview(shown: ServicePageDep) -> Response:
     return await show_overview(shown)
 
 
 @router.get("/live")
-async def live(shown: Shown) -> Response:
+async def live(shown: ServicePageDep) -> Response:
     return await show_overview(shown, "overview/live.html")
 
 
@@ -65,13 +70,13 @@ def clocks(status: Document) -> dict[str, Any]:
 
 
 @router.get("/header")
-async def header(shown: Shown, tab: str = "") -> Response:
+async def header(shown: ServicePageDep, tab: str = "") -> Response:
     """The part of every tab that refreshes itself."""
     return await shown.render("service_header.html", current_tab=tab, is_refresh=True)
 
 
 @router.get("/timeline")
-async def recent_events(shown: Shown) -> Response:
+async def recent_events(shown: ServicePageDep) -> Response:
     """Who asked for what is only shown to those who may read the activities."""
     page = shown.page
     events = await page.find(f"{shown.path}/events")
@@ -81,6 +86,6 @@ async def recent_events(shown: Shown) -> Response:
 
 
 @router.get("/speed")
-async def speed(shown: Shown) -> Response:
+async def speed(shown: ServicePageDep) -> Response:
     """A part of the overview that is loaded later, so that the page does not wait for it."""
     return shown.page.render("speed.html", panels=await shown.panels(1, *SPEED))

@@ -9,8 +9,8 @@ from uuid import UUID
 from fastapi import APIRouter
 from starlette.responses import Response
 
-from clickhouse_byoc.server.console.forms import Form, Sent, SentLists
-from clickhouse_byoc.server.console.pages.service import ServicePage, Shown
+from clickhouse_byoc.server.console.forms import Form, FormDep, SentLists
+from clickhouse_byoc.server.console.pages.service import ServicePage, ServicePageDep
 from clickhouse_byoc.server.console.pipe_form import (
     CHOICES,
     DEFAULTS,
@@ -25,7 +25,7 @@ MAX_EXAMPLES, MAX_EXAMPLE_CHARS = 3, 60
 
 
 @router.get("")
-async def pipes(shown: Shown) -> Response:
+async def pipes(shown: ServicePageDep) -> Response:
     return await show_pipes(shown)
 
 
@@ -43,7 +43,7 @@ async def show_pipes(shown: ServicePage, **values: Any) -> Response:
 
 @router.get("/new")
 async def choose(
-    shown: Shown, source: Literal["bucket", "kafka", "postgres"] = "bucket"
+    shown: ServicePageDep, source: Literal["bucket", "kafka", "postgres"] = "bucket"
 ) -> Response:
     return await show_form(shown, DEFAULTS | {"source": source}, [])
 
@@ -64,7 +64,7 @@ async def show_form(
 
 
 @router.post("/preview")
-async def preview(shown: Shown, form: Sent) -> Response:
+async def preview(shown: ServicePageDep, form: FormDep) -> Response:
     """The browser takes only the part with the columns, so the form keeps its secret."""
     try:
         body = {"source": source_body(form, await typed_secret(shown))}
@@ -84,7 +84,7 @@ def example(value: Any) -> str:
 
 
 @router.post("/new")
-async def create(shown: Shown, form: Sent, lists: SentLists) -> Response:
+async def create(shown: ServicePageDep, form: FormDep, lists: SentLists) -> Response:
     pairs = zip(lists.get("column_name", ()), lists.get("column_type", ()), strict=False)
     columns = [{"name": name, "type": type_} for name, type_ in pairs]
     try:
@@ -100,7 +100,7 @@ async def typed_secret(shown: ServicePage) -> str:
 
 
 @router.post("/{pipe_id}")
-async def command(shown: Shown, pipe_id: UUID, form: Sent) -> Response:
+async def command(shown: ServicePageDep, pipe_id: UUID, form: FormDep) -> Response:
     api, path, word = shown.page.api, f"{shown.api_path}/clickpipes/{pipe_id}", form.get("command")
     try:
         if word == "delete":

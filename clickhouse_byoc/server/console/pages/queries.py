@@ -8,9 +8,9 @@ from typing import Any
 from fastapi import APIRouter
 from starlette.responses import Response
 
-from clickhouse_byoc.server.console.forms import Sent
+from clickhouse_byoc.server.console.forms import FormDep
 from clickhouse_byoc.server.console.pages.logs import RANGES
-from clickhouse_byoc.server.console.pages.service import ServicePage, Shown
+from clickhouse_byoc.server.console.pages.service import ServicePage, ServicePageDep
 from clickhouse_byoc.server.console.pages.submitting import lead_back, submit
 from clickhouse_byoc.server.console.public_api import RefusedError
 
@@ -28,7 +28,7 @@ lead_back(router, "/cancel", to="/queries")
 
 
 @router.get("")
-async def queries(shown: Shown, minutes: int = 60, sort: str = "time") -> Response:
+async def queries(shown: ServicePageDep, minutes: int = 60, sort: str = "time") -> Response:
     return await show_queries(shown, minutes, sort)
 
 
@@ -57,7 +57,7 @@ async def show_queries(
 
 
 @router.get("/running")
-async def running(shown: Shown) -> Response:
+async def running(shown: ServicePageDep) -> Response:
     """The part that refreshes itself."""
     found, failure = None, ""
     try:
@@ -69,7 +69,7 @@ async def running(shown: Shown) -> Response:
 
 
 @router.post("/cancel")
-async def cancel(shown: Shown, form: Sent) -> Response:
+async def cancel(shown: ServicePageDep, form: FormDep) -> Response:
     body = {"queryId": form.get("id", "")}
     send = partial(shown.page.api.post, f"{shown.api_path}/queries/cancel", body)
     return await submit(
@@ -78,7 +78,9 @@ async def cancel(shown: Shown, form: Sent) -> Response:
 
 
 @router.get("/runs")
-async def runs(shown: Shown, shape: str, minutes: int = 60, sort: str = "slowest") -> Response:
+async def runs(
+    shown: ServicePageDep, shape: str, minutes: int = 60, sort: str = "slowest"
+) -> Response:
     chosen = minutes if minutes in RANGES else 60
     order = sort if sort in RUN_ORDERS else "slowest"
     asked = {"shape": shape, "minutes": chosen, "sort": order}
@@ -92,6 +94,6 @@ async def runs(shown: Shown, shape: str, minutes: int = 60, sort: str = "slowest
 
 
 @router.get("/run")
-async def run(shown: Shown, query_id: str) -> Response:
+async def run(shown: ServicePageDep, query_id: str) -> Response:
     found = await shown.page.get(f"{shown.path}/queries/run", query_id=query_id)
     return await shown.render("query_run.html", run=found)

@@ -11,8 +11,8 @@ from starlette.responses import Response
 
 from clickhouse_byoc.contract.limits import MAX_DISPLAY_NAME_LENGTH
 from clickhouse_byoc.server.console.allowlist import allowlist_fields, chosen_allowlist
-from clickhouse_byoc.server.console.forms import Form, Sent, number
-from clickhouse_byoc.server.console.pages.service import SERVICE_PATH, ServicePage, Shown
+from clickhouse_byoc.server.console.forms import Form, FormDep, number
+from clickhouse_byoc.server.console.pages.service import SERVICE_PATH, ServicePage, ServicePageDep
 from clickhouse_byoc.server.console.public_api import RefusedError
 
 router = APIRouter(prefix=SERVICE_PATH + "/backups/{backup_id}")
@@ -20,7 +20,7 @@ SUFFIX = " restored"
 
 
 @router.get("/restore")
-async def choose(shown: Shown, backup_id: UUID) -> Response:
+async def choose(shown: ServicePageDep, backup_id: UUID) -> Response:
     return await show_form(shown, backup_id, fields_like(await shown.page.get(shown.path)))
 
 
@@ -51,7 +51,7 @@ async def show_form(shown: ServicePage, backup_id: UUID, values: Form, **more: A
 
 
 @router.post("/restore")
-async def restore(shown: Shown, backup_id: UUID, form: Sent) -> Response:
+async def restore(shown: ServicePageDep, backup_id: UUID, form: FormDep) -> Response:
     """The answer holds the password, which is shown only once."""
     page = shown.page
     if page.is_resent:
@@ -67,7 +67,7 @@ async def restore(shown: Shown, backup_id: UUID, form: Sent) -> Response:
 
 
 @router.post("/estimate")
-async def estimate(shown: Shown, backup_id: UUID, form: Sent) -> Response:
+async def estimate(shown: ServicePageDep, backup_id: UUID, form: FormDep) -> Response:
     """Part of the form: what the service would add to the bill."""
     page = shown.page
     try:

@@ -8,9 +8,9 @@ from typing import Any
 from fastapi import APIRouter
 from starlette.responses import HTMLResponse, Response
 
-from clickhouse_byoc.server.console.forms import Form, Sent, number
+from clickhouse_byoc.server.console.forms import Form, FormDep, number
 from clickhouse_byoc.server.console.pages.overview import show_overview
-from clickhouse_byoc.server.console.pages.service import SERVICE_PATH, ServicePage, Shown
+from clickhouse_byoc.server.console.pages.service import SERVICE_PATH, ServicePage, ServicePageDep
 from clickhouse_byoc.server.console.public_api import RefusedError
 
 router = APIRouter(prefix=SERVICE_PATH)
@@ -20,7 +20,7 @@ SIZES = ("cpu", "memory", "replicas", "size")
 
 
 @router.get("/scaling")
-async def scaling(shown: Shown) -> Response:
+async def scaling(shown: ServicePageDep) -> Response:
     return await show_scaling(shown, {})
 
 
@@ -47,17 +47,17 @@ async def show_scaling(shown: ServicePage, typed: Form, **more: Any) -> Response
 
 
 @router.get("/scaling/autoscaler")
-async def autoscaler(shown: Shown) -> Response:
+async def autoscaler(shown: ServicePageDep) -> Response:
     return await show_overview(shown, "overview/autoscaler.html", on_scaling_page=True)
 
 
 @router.get("/scaling/charts")
-async def size_charts(shown: Shown) -> Response:
+async def size_charts(shown: ServicePageDep) -> Response:
     return shown.page.render("scaling_charts.html", panels=await shown.panels(24, *SIZES))
 
 
 @router.post("/scaling")
-async def change_scaling(shown: Shown, form: Sent) -> Response:
+async def change_scaling(shown: ServicePageDep, form: FormDep) -> Response:
     try:
         await shown.page.api.patch(f"{shown.api_path}/replicaScaling", scaling_body(form))
     except RefusedError as refused:
@@ -66,7 +66,7 @@ async def change_scaling(shown: Shown, form: Sent) -> Response:
 
 
 @router.post("/scaling/estimate")
-async def estimate_scaling(shown: Shown, form: Sent) -> Response:
+async def estimate_scaling(shown: ServicePageDep, form: FormDep) -> Response:
     """Part of the form: what the change would cost, and how long it would take."""
     try:
         if not (body := scaling_body(form)):

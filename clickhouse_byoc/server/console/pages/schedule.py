@@ -9,7 +9,12 @@ from fastapi import APIRouter
 from starlette.responses import Response
 
 from clickhouse_byoc.server.console.forms import Form, SentLists, number
-from clickhouse_byoc.server.console.pages.service import SERVICE_PATH, WEEKDAYS, ServicePage, Shown
+from clickhouse_byoc.server.console.pages.service import (
+    SERVICE_PATH,
+    WEEKDAYS,
+    ServicePage,
+    ServicePageDep,
+)
 from clickhouse_byoc.server.console.public_api import RefusedError
 
 router = APIRouter(prefix=SERVICE_PATH)
@@ -17,7 +22,7 @@ Entry = Mapping[str, Any]
 
 
 @router.get("/schedule")
-async def schedule(shown: Shown) -> Response:
+async def schedule(shown: ServicePageDep) -> Response:
     return await show_schedule(shown)
 
 
@@ -30,7 +35,7 @@ async def show_schedule(shown: ServicePage, **values: Any) -> Response:
 
 
 @router.post("/schedule")
-async def change_schedule(shown: Shown, sent: SentLists) -> Response:
+async def change_schedule(shown: ServicePageDep, sent: SentLists) -> Response:
     """The API replaces the whole schedule, so this sends the other entries along."""
     form = {name: values[-1] for name, values in sent.items()}
     found = await shown.page.find(f"{shown.path}/scalingSchedule")

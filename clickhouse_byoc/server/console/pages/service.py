@@ -52,4 +52,4 @@ async def open_service_page(page: Opened, service_id: UUID) -> ServicePage:
     return ServicePage(page, service_id)
 
 
-Shown = Annotated[ServicePage, Depends(open_service_page)]
+ServicePageDep = Annotated[ServicePage, Depends(open_service_page)]

@@ -10,7 +10,7 @@ from uuid import UUID
 from fastapi import APIRouter, Query
 from starlette.responses import Response
 
-from clickhouse_byoc.server.console.forms import Sent
+from clickhouse_byoc.server.console.forms import FormDep
 from clickhouse_byoc.server.console.navigation import SERVICE_TABS
 from clickhouse_byoc.server.console.page import Opened
 
@@ -51,7 +51,7 @@ async def services(
 
 
 @router.post("/{service_id}/state")
-async def change_state(page: Opened, service_id: UUID, form: Sent) -> Response:
+async def change_state(page: Opened, service_id: UUID, form: FormDep) -> Response:
     command = form.get("command", "")
     await page.api.patch(f"{page.home}/services/{service_id}/state", {"command": command})
     tab = next((each.path for each in SERVICE_TABS if each.path == form.get("from")), "")

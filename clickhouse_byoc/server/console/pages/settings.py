@@ -9,8 +9,13 @@ from urllib.parse import quote
 from fastapi import APIRouter
 from starlette.responses import Response
 
-from clickhouse_byoc.server.console.forms import Form, Sent, difference, number, tags
-from clickhouse_byoc.server.console.pages.service import SERVICE_PATH, WEEKDAYS, ServicePage, Shown
+from clickhouse_byoc.server.console.forms import Form, FormDep, difference, number, tags
+from clickhouse_byoc.server.console.pages.service import (
+    SERVICE_PATH,
+    WEEKDAYS,
+    ServicePage,
+    ServicePageDep,
+)
 from clickhouse_byoc.server.console.pages.submitting import lead_back, submit
 from clickhouse_byoc.server.console.public_api import RefusedError
 
@@ -20,7 +25,7 @@ lead_back(router, *FORMS, to="/settings")
 
 
 @router.get("/settings")
-async def settings(shown: Shown) -> Response:
+async def settings(shown: ServicePageDep) -> Response:
     return await show_settings(shown)
 
 
@@ -43,7 +48,7 @@ on_settings = partial(submit, then="/settings", or_show=show_settings)
 
 
 @router.post("/settings")
-async def change_settings(shown: Shown, form: Sent) -> Response:
+async def change_settings(shown: ServicePageDep, form: FormDep) -> Response:
     return await on_settings(shown, partial(send_settings, shown, form), values=form)
 
 
@@ -90,25 +95,25 @@ async def send_upgrade_policy(shown: ServicePage, form: Form) -> None:
 
 
 @router.post("/settings/restart")
-async def restart(shown: Shown) -> Response:
+async def restart(shown: ServicePageDep) -> Response:
     send = partial(shown.page.api.post, f"{shown.api_path}/restart")
     return await on_settings(shown, send, then="", notice="restarting")
 
 
 @router.post("/settings/sleep")
-async def sleep(shown: Shown) -> Response:
+async def sleep(shown: ServicePageDep) -> Response:
     send = partial(shown.page.api.post, f"{shown.api_path}/sleep")
     return await on_settings(shown, send, then="", notice="sleeping")
 
 
 @router.post("/settings/data-key")
-async def rotate_data_key(shown: Shown) -> Response:
+async def rotate_data_key(shown: ServicePageDep) -> Response:
     send = partial(shown.page.api.post, f"{shown.api_path}/dataKeys")
     return await on_settings(shown, send, then="", notice="rotating")
 
 
 @router.post("/password")
-async def reset_password(shown: Shown, form: Sent) -> Response:
+async def reset_password(shown: ServicePageDep, form: FormDep) -> Response:
     """The new password is shown once, so the answer is the page itself."""
     if shown.page.is_resent:
         return shown.page.redirect(f"{shown.path}/settings", "resent")
@@ -122,7 +127,7 @@ async def reset_password(shown: Shown, form: Sent) -> Response:
 
 
 @router.post("/delete")
-async def delete(shown: Shown) -> Response:
+async def delete(shown: ServicePageDep) -> Response:
     try:
         await shown.page.api.delete(f"{shown.api_path}?force=true")
     except RefusedError as refused:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from fastapi import APIRouter, Request
 from starlette.responses import HTMLResponse, RedirectResponse, Response
 
-from clickhouse_byoc.server.console.forms import Sent
+from clickhouse_byoc.server.console.forms import FormDep
 from clickhouse_byoc.server.console.page import api_of
 from clickhouse_byoc.server.console.public_api import RefusedError
 from clickhouse_byoc.server.console.rendering import render_template
@@ -39,7 +39,7 @@ async def form(request: Request, next: str, email: str = "", error: str = "") ->
 
 
 @router.post("/sign-in")
-async def sign_in(request: Request, sent: Sent) -> Response:
+async def sign_in(request: Request, sent: FormDep) -> Response:
     email, target = sent.get("email", ""), own_path(sent.get("next", "/"))
     try:
         cookies = await api_of(request).sign_in(email, sent.get("password", ""))
@@ -81,7 +81,7 @@ async def join_form(request: Request, token: str, name: str = "", error: str = "
 
 
 @router.post("/join")
-async def join(request: Request, sent: Sent) -> Response:
+async def join(request: Request, sent: FormDep) -> Response:
     token, name = sent.get("token", ""), sent.get("name", "")
     try:
         cookies = await api_of(request).join(token, name, sent.get("password", ""))

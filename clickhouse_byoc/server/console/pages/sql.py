@@ -8,8 +8,8 @@ from fastapi import APIRouter, Request
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import JSONResponse, Response
 
-from clickhouse_byoc.server.console.forms import Sent
-from clickhouse_byoc.server.console.pages.service import SERVICE_PATH, Shown
+from clickhouse_byoc.server.console.forms import FormDep
+from clickhouse_byoc.server.console.pages.service import SERVICE_PATH, ServicePageDep
 from clickhouse_byoc.server.console.public_api import RefusedError
 from clickhouse_byoc.server.console.relay import Relay
 from clickhouse_byoc.server.identity.permissions import Permission
@@ -26,13 +26,13 @@ router = APIRouter(prefix=f"{SERVICE_PATH}/sql")
 
 @router.get("")
 @router.post("")
-async def workspace(shown: Shown, form: Sent) -> Response:
+async def workspace(shown: ServicePageDep, form: FormDep) -> Response:
     """A statement that a form sends is put into the editor, and not run."""
     return await shown.render("sql.html", sql=form.get("sql", ""), max_file_bytes=MAX_FILE_BYTES)
 
 
 @router.post("/statements")
-async def statements(shown: Shown, request: Request) -> Response:
+async def statements(shown: ServicePageDep, request: Request) -> Response:
     """Splits the script in the body as `byoc sql` does."""
     if not shown.page.may(Permission.SQL_READ, shown.service_id):
         raise RefusedError(403, f"The permission {Permission.SQL_READ} is required.")
@@ -41,7 +41,7 @@ async def statements(shown: Shown, request: Request) -> Response:
 
 
 @router.post("/download")
-async def download(shown: Shown, form: Sent) -> Response:
+async def download(shown: ServicePageDep, form: FormDep) -> Response:
     """Browsers stream a download only from a form, which cannot send the headers of the API."""
     query = shown.page.request.query_params
     return Relay(

@@ -8,8 +8,8 @@ from typing import Any
 from fastapi import APIRouter
 from starlette.responses import Response
 
-from clickhouse_byoc.server.console.forms import Sent
-from clickhouse_byoc.server.console.pages.service import SERVICE_PATH, ServicePage, Shown
+from clickhouse_byoc.server.console.forms import FormDep
+from clickhouse_byoc.server.console.pages.service import SERVICE_PATH, ServicePage, ServicePageDep
 from clickhouse_byoc.server.console.pages.submitting import lead_back, submit
 
 router = APIRouter(prefix=SERVICE_PATH + "/storage")
@@ -17,7 +17,7 @@ lead_back(router, "/refresh", to="/storage")
 
 
 @router.get("")
-async def storage(shown: Shown) -> Response:
+async def storage(shown: ServicePageDep) -> Response:
     return await show_storage(shown)
 
 
@@ -28,7 +28,7 @@ async def show_storage(shown: ServicePage, **values: Any) -> Response:
 
 
 @router.post("")
-async def change_storage(shown: Shown, form: Sent) -> Response:
+async def change_storage(shown: ServicePageDep, form: FormDep) -> Response:
     """Only what was edited, so that an old page does not allow deletions again."""
     names = ("seeding", "garbage")
     edited = {name: form.get(name) for name in names if form.get(name) != form.get(f"shown_{name}")}
@@ -37,6 +37,6 @@ async def change_storage(shown: Shown, form: Sent) -> Response:
 
 
 @router.post("/refresh")
-async def measure(shown: Shown) -> Response:
+async def measure(shown: ServicePageDep) -> Response:
     send = partial(shown.page.api.post, f"{shown.api_path}/storage/refresh")
     return await submit(shown, send, then="/storage", notice="measuring", or_show=show_storage)

@@ -8,7 +8,7 @@ from typing import Any
 from fastapi import APIRouter
 from starlette.responses import Response
 
-from clickhouse_byoc.server.console.pages.service import ServicePage, Shown
+from clickhouse_byoc.server.console.pages.service import ServicePage, ServicePageDep
 from clickhouse_byoc.server.console.public_api import RefusedError
 from clickhouse_byoc.server.console.resending import remember_form
 
@@ -41,7 +41,7 @@ async def submit(
 def lead_back(router: APIRouter, *form_paths: str, to: str) -> None:
     """The answer of a form stays at the form's address, which people reload or open again."""
 
-    async def redirect(shown: Shown) -> Response:
+    async def redirect(shown: ServicePageDep) -> Response:
         return shown.page.redirect(shown.path + to)
 
     for path in form_paths:

@@ -8,8 +8,8 @@ from typing import Any
 from fastapi import APIRouter
 from starlette.responses import Response
 
-from clickhouse_byoc.server.console.forms import Sent
-from clickhouse_byoc.server.console.pages.service import SERVICE_PATH, ServicePage, Shown
+from clickhouse_byoc.server.console.forms import FormDep
+from clickhouse_byoc.server.console.pages.service import SERVICE_PATH, ServicePage, ServicePageDep
 from clickhouse_byoc.server.console.pages.submitting import submit
 from clickhouse_byoc.server.console.public_api import RefusedError
 
@@ -17,14 +17,14 @@ router = APIRouter(prefix=SERVICE_PATH + "/settings")
 
 
 @router.get("/version")
-async def progress(shown: Shown) -> Response:
+async def progress(shown: ServicePageDep) -> Response:
     """The part of Settings that refreshes itself."""
     found = await shown.page.get(f"{shown.path}/version")
     return await shown.render("version_status.html", version=found)
 
 
 @router.get("/upgrade")
-async def review(shown: Shown, version: str = "", follow: bool = False) -> Response:
+async def review(shown: ServicePageDep, version: str = "", follow: bool = False) -> Response:
     """It changes nothing."""
     asked = {"version": version.strip() or None, "follow": follow}
     if not any(asked.values()):
@@ -42,7 +42,7 @@ async def show_upgrade(shown: ServicePage, **values: Any) -> Response:
 
 
 @router.post("/upgrade")
-async def upgrade(shown: Shown, form: Sent) -> Response:
+async def upgrade(shown: ServicePageDep, form: FormDep) -> Response:
     asked = {
         "version": form.get("version") or None,
         "follow": "follow" in form,

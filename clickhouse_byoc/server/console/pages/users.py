@@ -10,8 +10,8 @@ from uuid import UUID
 from fastapi import APIRouter
 from starlette.responses import Response
 
-from clickhouse_byoc.server.console.forms import Sent
-from clickhouse_byoc.server.console.pages.service import SERVICE_PATH, ServicePage, Shown
+from clickhouse_byoc.server.console.forms import FormDep
+from clickhouse_byoc.server.console.pages.service import SERVICE_PATH, ServicePage, ServicePageDep
 from clickhouse_byoc.server.console.pages.submitting import lead_back, submit
 from clickhouse_byoc.server.console.public_api import RefusedError
 
@@ -20,7 +20,7 @@ lead_back(router, "/new", "/{user_id}/password", "/{user_id}/drop", to="/users")
 
 
 @router.get("")
-async def users(shown: Shown) -> Response:
+async def users(shown: ServicePageDep) -> Response:
     return await show_users(shown)
 
 
@@ -35,14 +35,14 @@ async def show_users(shown: ServicePage, **values: Any) -> Response:
 
 
 @router.post("/new")
-async def create(shown: Shown, form: Sent) -> Response:
+async def create(shown: ServicePageDep, form: FormDep) -> Response:
     databases = [line.strip() for line in form.get("databases", "").splitlines() if line.strip()]
     body = {"name": form.get("name", ""), "access": form.get("access"), "databases": databases}
     return await show_password(shown, "", body, typed=form)
 
 
 @router.post("/{user_id}/password")
-async def rotate_password(shown: Shown, user_id: UUID) -> Response:
+async def rotate_password(shown: ServicePageDep, user_id: UUID) -> Response:
     return await show_password(shown, f"/{user_id}/password", {})
 
 
@@ -60,6 +60,6 @@ async def show_password(
 
 
 @router.post("/{user_id}/drop")
-async def drop(shown: Shown, user_id: UUID) -> Response:
+async def drop(shown: ServicePageDep, user_id: UUID) -> Response:
     send = partial(shown.page.api.delete, f"{shown.api_path}/databaseUsers/{user_id}")
     return await submit(shown, send, then="/users", notice="removed", or_show=show_users)

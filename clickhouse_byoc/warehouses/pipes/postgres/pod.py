@@ -8,9 +8,9 @@ from datetime import datetime
 
 from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.contract.model import Deployment
-from clickhouse_byoc.contract.moments import moment_from
 from clickhouse_byoc.contract.names import API_VERSION, GROUP, PIPE_LABEL, POOL_LABEL
 from clickhouse_byoc.contract.pipes.model import Pipe
+from clickhouse_byoc.contract.timestamps import parse_timestamp
 from clickhouse_byoc.warehouses.manifests.hosting import adapt_pod
 from clickhouse_byoc.warehouses.manifests.parts import Manifest, common_labels
 from clickhouse_byoc.warehouses.manifests.security_context import (
@@ -128,7 +128,7 @@ def pod_from(document: ReadOnlyDocument) -> DebeziumPod:
     return DebeziumPod(
         stage=Stage(meta["annotations"][STAGE]),
         digest=meta["annotations"][DIGEST],
-        created_at=moment_from(meta["creationTimestamp"]),
+        created_at=parse_timestamp(meta["creationTimestamp"]),
         deleting="deletionTimestamp" in meta,
         evicted=status.get("phase") in ("Failed", "Succeeded"),
         running="running" in state,

@@ -112,10 +112,10 @@ class FakeCluster:
 
 
 @dataclass
-class Door:
+class Activator:
     address: str
     cluster: FakeCluster
-    keeper: ConnectionHandler
+    handler: ConnectionHandler
     listeners: Listeners
     registry: CollectorRegistry
     requests: list[bytes]
@@ -145,33 +145,33 @@ class Door:
 
 
 @contextlib.asynccontextmanager
-async def open_door(
+async def start_activator(
     limits: Limits = QUICK, balancers: tuple[Network, ...] = ()
-) -> AsyncIterator[Door]:
+) -> AsyncIterator[Activator]:
     registry, directory = CollectorRegistry(), Directory()
     metrics = Metrics(registry)
     address = free_address()
     async with echoing_replica() as (replica, requests):
         cluster = FakeCluster(directory, replica)
-        keeper = ConnectionHandler(
+        handler = ConnectionHandler(
             directory,
             Waker(cluster.wake, directory, metrics),
             metrics,
             limits=limits,
             balancers=balancers,
         )
-        listeners = Listeners(address, keeper)
+        listeners = Listeners(address, handler)
         directory.ports_changed = listeners.follow
         listeners.follow(set())
         cluster.show()
         try:
-            yield Door(address, cluster, keeper, listeners, registry, requests)
+            yield Activator(address, cluster, handler, listeners, registry, requests)
         finally:
             listeners.close()
             for task in list(listeners.tasks):
                 task.cancel()
             await asyncio.gather(*listeners.tasks, return_exceptions=True)
-            for splice in list(keeper.splices):
+            for splice in list(handler.splices):
                 splice.close()
 
 

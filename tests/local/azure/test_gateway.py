@@ -1,4 +1,4 @@
-"""The door refuses what Azure Storage refuses, and Azurite does the rest."""
+"""The gateway refuses what Azure Storage refuses, and Azurite does the rest."""
 
 import base64
 import hashlib
@@ -54,7 +54,7 @@ def test_a_role_on_a_container_opens_that_container_only(there, account):
     ("headers", "refusal"),
     [
         ({}, (401, "NoAuthenticationInformation")),
-        ({"x-door-allows": "true"}, (401, "NoAuthenticationInformation")),
+        ({"x-gateway-allows": "true"}, (401, "NoAuthenticationInformation")),
         ({"Authorization": "Bearer forged"}, (401, "InvalidAuthenticationInfo")),
         ({"Authorization": "SharedKey a:b"}, (403, "KeyBasedAuthenticationNotPermitted")),
         (

@@ -1,5 +1,5 @@
 // Loaded before Azurite. Azurite knows only the accounts that it was started with, and checks no
-// role, so the door tells it both in headers. Shared keys and signatures are still Azurite's to check.
+// role, so the gateway tells it both in headers. Shared keys and signatures are still Azurite's to check.
 const { createRequire } = require("node:module");
 const azurite = createRequire(require("node:fs").realpathSync(process.argv[1]));
 const prototypeOf = (path) => azurite(path).default.prototype;
@@ -27,13 +27,13 @@ function backdate({ account, container, blob }, seconds) {
 const blobs = prototypeOf("./blob/middlewares/AuthenticationMiddlewareFactory");
 const authenticate = blobs.authenticate;
 blobs.authenticate = async function (context, request, ...others) {
-  const [key, age, allows] = ["key", "backdate", "allows"].map((name) => request.getHeader(`x-door-${name}`));
+  const [key, age, allows] = ["key", "backdate", "allows"].map((name) => request.getHeader(`x-gateway-${name}`));
   if (key) keys.set(context.account, key);
   if (age) backdate(context, Number(age));
   return allows ? allows === "true" : authenticate.call(this, context, request, ...others);
 };
 prototypeOf("./queue/middlewares/AuthenticationMiddlewareFactory").authenticate = async (request) =>
-  Boolean(request.header("x-door-allows"));
+  Boolean(request.header("x-gateway-allows"));
 
 // Its database sorts all indexes again for each blob or extent that it removes this way. The garbage
 // collection, every ten minutes, then answers no request for minutes.
@@ -49,5 +49,5 @@ rows.find = function (filter, firstOnly) {
   return find.call(this, field ? { [field]: filter[field], ...filter } : filter, firstOnly);
 };
 
-// It ends with the door, however that ends.
+// It ends with the gateway, however that ends.
 process.stdin.on("end", () => process.exit()).resume();

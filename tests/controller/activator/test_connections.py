@@ -1,4 +1,4 @@
-"""The activator at its door: who wakes a service, who does not, and what becomes of the bytes."""
+"""What happens to the clients that connect to the activator."""
 
 from __future__ import annotations
 
@@ -15,16 +15,16 @@ import pytest
 from clickhouse_byoc.controller.activator import identification
 from clickhouse_byoc.controller.activator.listening_ports import REPLICA_PORTS, PortKind
 from clickhouse_byoc.controller.activator.proxy_header import SIGNATURE
-from tests.controller.activator.door import (
+from tests.controller.activator.harness import (
     HOST,
     NATIVE,
     PORT,
     QUERY,
     QUICK,
-    Door,
+    Activator,
     client_hello,
-    open_door,
     run,
+    start_activator,
 )
 
 NATIVE_PORT = PORT + 1
@@ -32,17 +32,17 @@ MYSQL_LOGIN = b"\x00\x01\x00\x01" + bytes(256)
 """With this length, it starts like a hello of the native protocol."""
 
 
-async def until(door: Door, outcome: str, count: int = 1) -> None:
-    while door.ended(outcome) < count:
+async def until(activator: Activator, outcome: str, count: int = 1) -> None:
+    while activator.ended(outcome) < count:
         await asyncio.sleep(0.005)
 
 
 def test_a_client_wakes_the_service_and_gets_its_answer() -> None:
     async def scenario() -> None:
-        async with open_door() as door:
-            assert await door.say(QUERY) == QUERY
-            assert await door.say(NATIVE, NATIVE_PORT) == NATIVE
-            assert door.cluster.calls == [("main", "abc")]
+        async with start_activator() as activator:
+            assert await activator.say(QUERY) == QUERY
+            assert await activator.say(NATIVE, NATIVE_PORT) == NATIVE
+            assert activator.cluster.calls == [("main", "abc")]
 
     run(scenario)
 
@@ -54,11 +54,11 @@ def test_mysql_and_native_clients_share_a_port(
     data: bytes, kind: PortKind, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     async def scenario() -> None:
-        async with open_door() as door:
+        async with start_activator() as activator:
             for other in set(REPLICA_PORTS) - {kind}:
                 monkeypatch.delitem(REPLICA_PORTS, other)
-            door.cluster.show(mysql=True)
-            reader, writer = await door.connect(NATIVE_PORT)
+            activator.cluster.show(mysql=True)
+            reader, writer = await activator.connect(NATIVE_PORT)
             for byte in data:
                 writer.write(bytes([byte]))
                 await asyncio.sleep(0)
@@ -70,24 +70,24 @@ def test_mysql_and_native_clients_share_a_port(
 
 def test_fifty_at_once_wake_it_once() -> None:
     async def scenario() -> None:
-        async with open_door() as door:
-            door.cluster.refusals = 2
-            said = [door.say(QUERY) for _ in range(25)]
-            said += [door.say(NATIVE, NATIVE_PORT) for _ in range(25)]
+        async with start_activator() as activator:
+            activator.cluster.refusals = 2
+            said = [activator.say(QUERY) for _ in range(25)]
+            said += [activator.say(NATIVE, NATIVE_PORT) for _ in range(25)]
             answers = await asyncio.gather(*said)
             assert answers == [QUERY] * 25 + [NATIVE] * 25
-            assert door.cluster.calls == [("main", "abc")]
+            assert activator.cluster.calls == [("main", "abc")]
 
     run(scenario)
 
 
 def test_a_new_sleep_is_called_anew() -> None:
     async def scenario() -> None:
-        async with open_door() as door:
-            await door.say(QUERY)
-            door.cluster.show(sleep="def")
-            await door.say(QUERY)
-            assert door.cluster.calls == [("main", "abc"), ("main", "def")]
+        async with start_activator() as activator:
+            await activator.say(QUERY)
+            activator.cluster.show(sleep="def")
+            await activator.say(QUERY)
+            assert activator.cluster.calls == [("main", "abc"), ("main", "def")]
 
     run(scenario)
 
@@ -95,11 +95,11 @@ def test_a_new_sleep_is_called_anew() -> None:
 @pytest.mark.parametrize("port", [8443, 9440])
 def test_tls_clients_are_told_apart_by_the_name_they_ask_for(port: int) -> None:
     async def scenario() -> None:
-        async with open_door() as door:
-            door.cluster.show("reports", port=PORT + 2, sleep="xyz")
+        async with start_activator() as activator:
+            activator.cluster.show("reports", port=PORT + 2, sleep="xyz")
             hello = client_hello(HOST.replace("main", "reports"))
-            assert await door.say(hello, port) == hello
-            assert door.cluster.calls == [("reports", "xyz")]
+            assert await activator.say(hello, port) == hello
+            assert activator.cluster.calls == [("reports", "xyz")]
 
     run(scenario)
 
@@ -107,22 +107,24 @@ def test_tls_clients_are_told_apart_by_the_name_they_ask_for(port: int) -> None:
 @pytest.mark.parametrize("name", ["db.example.com", HOST, HOST.partition(".cluster")[0]])
 def test_a_service_is_known_by_its_own_names_and_those_inside_the_cluster(name: str) -> None:
     async def scenario() -> None:
-        async with open_door() as door:
-            door.cluster.show(hosts=["db.example.com"])
+        async with start_activator() as activator:
+            activator.cluster.show(hosts=["db.example.com"])
             hello = client_hello(name)
-            assert await door.say(hello, 8443) == hello
+            assert await activator.say(hello, 8443) == hello
 
     run(scenario)
 
 
 def test_a_service_without_tls_is_not_held_for_those_who_speak_it() -> None:
     async def scenario() -> None:
-        async with open_door() as door:
-            door.cluster.show(endpoints={"http": 8123, "native": 9000}, hosts=["db.example.com"])
+        async with start_activator() as activator:
+            activator.cluster.show(
+                endpoints={"http": 8123, "native": 9000}, hosts=["db.example.com"]
+            )
             for name in (HOST, "db.example.com"):
-                assert await door.say(client_hello(name), 8443) == b""
-            await until(door, "unknown_name", 2)
-            assert door.cluster.calls == []
+                assert await activator.say(client_hello(name), 8443) == b""
+            await until(activator, "unknown_name", 2)
+            assert activator.cluster.calls == []
 
     run(scenario)
 
@@ -143,35 +145,37 @@ NOBODY = {
 @pytest.mark.parametrize(("data", "port", "outcome"), NOBODY.values(), ids=NOBODY.keys())
 def test_it_is_not_woken_by(data: bytes, port: int, outcome: str) -> None:
     async def scenario() -> None:
-        async with open_door(replace(QUICK, identify_timeout=timedelta(seconds=0.1))) as door:
-            answer = await door.say(data, port)
+        async with start_activator(
+            replace(QUICK, identify_timeout=timedelta(seconds=0.1))
+        ) as activator:
+            answer = await activator.say(data, port)
             assert answer.startswith(b"HTTP/1.1 503 ") if outcome == "probe" else answer == b""
-            await until(door, outcome)
-            assert door.cluster.calls == []
+            await until(activator, outcome)
+            assert activator.cluster.calls == []
 
     run(scenario)
 
 
 def test_a_port_scan_does_not_wake_it() -> None:
     async def scenario() -> None:
-        async with open_door() as door:
+        async with start_activator() as activator:
             for port in (PORT, NATIVE_PORT, 8443, 9440):
-                _, writer = await door.connect(port)
+                _, writer = await activator.connect(port)
                 writer.close()
-            await until(door, "silent", 4)
-            assert door.cluster.calls == []
+            await until(activator, "silent", 4)
+            assert activator.cluster.calls == []
 
     run(scenario)
 
 
 def test_whoever_is_not_allowed_wakes_nobody() -> None:
     async def scenario() -> None:
-        async with open_door() as door:
-            door.cluster.show(allow=["127.251.250.0/24"])
-            assert await door.say(QUERY, source="127.251.249.1") == b""
-            assert await door.say(client_hello(HOST), 8443, source="127.251.249.1") == b""
-            assert (door.cluster.calls, door.ended("not_allowed")) == ([], 2)
-            assert await door.say(QUERY, source="127.251.250.7") == QUERY
+        async with start_activator() as activator:
+            activator.cluster.show(allow=["127.251.250.0/24"])
+            assert await activator.say(QUERY, source="127.251.249.1") == b""
+            assert await activator.say(client_hello(HOST), 8443, source="127.251.249.1") == b""
+            assert (activator.cluster.calls, activator.ended("not_allowed")) == ([], 2)
+            assert await activator.say(QUERY, source="127.251.250.7") == QUERY
 
     run(scenario)
 
@@ -184,17 +188,19 @@ def test_the_ingress_has_looked_at_the_list_already(words: bytes) -> None:
     """What it passes on bears its own address, which the list does not know."""
 
     async def scenario() -> None:
-        async with open_door() as door:
-            door.keeper.directory.ingress = frozenset({INGRESS})
-            door.cluster.show(allow=["10.0.0.4/32"])
+        async with start_activator() as activator:
+            activator.handler.directory.ingress = frozenset({INGRESS})
+            activator.cluster.show(allow=["10.0.0.4/32"])
             port = PORT if words is QUERY else NATIVE_PORT
-            assert await door.say(words, port, source=STRANGER) == b""
-            assert (door.cluster.calls, door.ended("not_allowed")) == ([], 1)
-            door.cluster.wakes = False
-            held = asyncio.create_task(door.say(words, port, source=INGRESS))
-            while not door.cluster.calls:
+            assert await activator.say(words, port, source=STRANGER) == b""
+            assert (activator.cluster.calls, activator.ended("not_allowed")) == ([], 1)
+            activator.cluster.wakes = False
+            held = asyncio.create_task(activator.say(words, port, source=INGRESS))
+            while not activator.cluster.calls:
                 await asyncio.sleep(0.005)
-            door.cluster.show(allow=["10.0.0.4/32"], sleep="", replicas=[door.cluster.replica])
+            activator.cluster.show(
+                allow=["10.0.0.4/32"], sleep="", replicas=[activator.cluster.replica]
+            )
             assert await held == words
 
     run(scenario)
@@ -204,17 +210,19 @@ def test_whoever_may_forward_ports_is_not_held_to_the_list(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     async def scenario() -> None:
-        async with open_door() as door:
-            door.cluster.show(allow=["10.0.0.4/32"])
-            assert await door.say(QUERY) == b""
-            assert door.ended("not_allowed") == 1
+        async with start_activator() as activator:
+            activator.cluster.show(allow=["10.0.0.4/32"])
+            assert await activator.say(QUERY) == b""
+            assert activator.ended("not_allowed") == 1
             # A forwarded connection arrives at the pod's localhost.
-            monkeypatch.setattr(identification, "LOCALHOST", (door.address,))
-            door.cluster.wakes = False
-            held = asyncio.create_task(door.say(QUERY))
-            while not door.cluster.calls:
+            monkeypatch.setattr(identification, "LOCALHOST", (activator.address,))
+            activator.cluster.wakes = False
+            held = asyncio.create_task(activator.say(QUERY))
+            while not activator.cluster.calls:
                 await asyncio.sleep(0.005)
-            door.cluster.show(allow=["10.0.0.4/32"], sleep="", replicas=[door.cluster.replica])
+            activator.cluster.show(
+                allow=["10.0.0.4/32"], sleep="", replicas=[activator.cluster.replica]
+            )
             assert await held == QUERY
 
     run(scenario)
@@ -222,11 +230,11 @@ def test_whoever_may_forward_ports_is_not_held_to_the_list(
 
 def test_the_ingress_ends_tls_so_that_tls_is_not_from_its_clients() -> None:
     async def scenario() -> None:
-        async with open_door() as door:
-            door.keeper.directory.ingress = frozenset({INGRESS})
-            door.cluster.show(allow=["10.0.0.4/32"])
-            assert await door.say(client_hello(HOST), 8443, source=INGRESS) == b""
-            assert (door.cluster.calls, door.ended("not_allowed")) == ([], 1)
+        async with start_activator() as activator:
+            activator.handler.directory.ingress = frozenset({INGRESS})
+            activator.cluster.show(allow=["10.0.0.4/32"])
+            assert await activator.say(client_hello(HOST), 8443, source=INGRESS) == b""
+            assert (activator.cluster.calls, activator.ended("not_allowed")) == ([], 1)
 
     run(scenario)
 
@@ -269,11 +277,11 @@ SPOOFED = {
 )
 def test_nobody_lends_himself_an_address(source: str, data: bytes, port: int, outcome: str) -> None:
     async def scenario() -> None:
-        async with open_door(balancers=BALANCERS) as door:
-            door.cluster.show(allow=[*LISTED, f"{BALANCER}/32"])
-            assert await door.say(data, port, source=source) == b""
-            await until(door, outcome)
-            assert (door.cluster.calls, door.requests) == ([], [])
+        async with start_activator(balancers=BALANCERS) as activator:
+            activator.cluster.show(allow=[*LISTED, f"{BALANCER}/32"])
+            assert await activator.say(data, port, source=source) == b""
+            await until(activator, outcome)
+            assert (activator.cluster.calls, activator.requests) == ([], [])
 
     run(scenario)
 
@@ -283,10 +291,10 @@ def test_nobody_lends_himself_an_address(source: str, data: bytes, port: int, ou
 )
 def test_a_balancers_client_who_is_listed_is_served(data: bytes, port: int) -> None:
     async def scenario() -> None:
-        async with open_door(balancers=BALANCERS) as door:
-            door.cluster.show(allow=LISTED)
-            assert await door.say(header(4) + data, port, source=BALANCER) == data
-            assert door.requests == [data]
+        async with start_activator(balancers=BALANCERS) as activator:
+            activator.cluster.show(allow=LISTED)
+            assert await activator.say(header(4) + data, port, source=BALANCER) == data
+            assert activator.requests == [data]
 
     run(scenario)
 
@@ -294,36 +302,36 @@ def test_a_balancers_client_who_is_listed_is_served(data: bytes, port: int) -> N
 def test_behind_a_balancer_the_clients_own_address_counts() -> None:
     async def scenario() -> None:
         balancer = (ipaddress.ip_network("127.0.0.0/8"),)
-        async with open_door(balancers=balancer) as door:
-            door.cluster.show(allow=["10.0.0.4/32"])
-            assert await door.say(header(5) + QUERY) == b""
-            assert await door.say(SIGNATURE + b"\x20\x00\x00\x00") == b""
-            assert await door.say(QUERY) == b""
-            assert door.cluster.calls == []
-            assert await door.say(header(4) + QUERY) == QUERY
+        async with start_activator(balancers=balancer) as activator:
+            activator.cluster.show(allow=["10.0.0.4/32"])
+            assert await activator.say(header(5) + QUERY) == b""
+            assert await activator.say(SIGNATURE + b"\x20\x00\x00\x00") == b""
+            assert await activator.say(QUERY) == b""
+            assert activator.cluster.calls == []
+            assert await activator.say(header(4) + QUERY) == QUERY
 
     run(scenario)
 
 
 def test_a_service_stopped_by_hand_refuses_at_once() -> None:
     async def scenario() -> None:
-        async with open_door() as door:
-            door.cluster.show(desired="Stopped")
-            assert (await door.say(QUERY)).startswith(b"HTTP/1.1 503 ")
-            assert await door.say(NATIVE, NATIVE_PORT) == b""
-            assert door.cluster.calls == []
+        async with start_activator() as activator:
+            activator.cluster.show(desired="Stopped")
+            assert (await activator.say(QUERY)).startswith(b"HTTP/1.1 503 ")
+            assert await activator.say(NATIVE, NATIVE_PORT) == b""
+            assert activator.cluster.calls == []
 
     run(scenario)
 
 
 def test_a_stop_by_hand_lets_held_clients_go() -> None:
     async def scenario() -> None:
-        async with open_door() as door:
-            door.cluster.wakes = False
-            held = asyncio.create_task(door.say(NATIVE, NATIVE_PORT))
-            while not door.cluster.calls:
+        async with start_activator() as activator:
+            activator.cluster.wakes = False
+            held = asyncio.create_task(activator.say(NATIVE, NATIVE_PORT))
+            while not activator.cluster.calls:
                 await asyncio.sleep(0.005)
-            door.cluster.show(desired="Stopped")
+            activator.cluster.show(desired="Stopped")
             assert await held == b""
 
     run(scenario)
@@ -331,26 +339,28 @@ def test_a_stop_by_hand_lets_held_clients_go() -> None:
 
 def test_a_wait_that_is_too_long_ends() -> None:
     async def scenario() -> None:
-        async with open_door(replace(QUICK, hold_timeout=timedelta(seconds=0.2))) as door:
-            door.cluster.wakes = False
-            answer = await door.say(QUERY)
+        async with start_activator(
+            replace(QUICK, hold_timeout=timedelta(seconds=0.2))
+        ) as activator:
+            activator.cluster.wakes = False
+            answer = await activator.say(QUERY)
             assert b"503 Service Unavailable" in answer
             assert b"Retry-After: 10\r\n" in answer
-            assert await door.say(client_hello(HOST), 8443) == b""
-            assert door.ended("timed_out") == 2
+            assert await activator.say(client_hello(HOST), 8443) == b""
+            assert activator.ended("timed_out") == 2
 
     run(scenario)
 
 
 def test_no_more_are_held_than_allowed() -> None:
     async def scenario() -> None:
-        async with open_door(replace(QUICK, max_held=3)) as door:
-            door.cluster.wakes = False
-            held = [asyncio.create_task(door.say(QUERY)) for _ in range(3)]
-            while door.keeper.held < 3:
+        async with start_activator(replace(QUICK, max_held=3)) as activator:
+            activator.cluster.wakes = False
+            held = [asyncio.create_task(activator.say(QUERY)) for _ in range(3)]
+            while activator.handler.held < 3:
                 await asyncio.sleep(0.005)
-            assert (await door.say(QUERY)).startswith(b"HTTP/1.1 503 ")
-            door.cluster.serve()
+            assert (await activator.say(QUERY)).startswith(b"HTTP/1.1 503 ")
+            activator.cluster.serve()
             assert await asyncio.gather(*held) == [QUERY] * 3
 
     run(scenario)
@@ -359,14 +369,14 @@ def test_no_more_are_held_than_allowed() -> None:
 def test_of_a_held_client_only_so_much_is_read() -> None:
     async def scenario() -> None:
         limits = replace(QUICK, max_head_bytes=1000)
-        async with open_door(limits) as door:
-            door.cluster.wakes = False
+        async with start_activator(limits) as activator:
+            activator.cluster.wakes = False
             body = random.Random(1).randbytes(3_000_000)
-            reader, writer = await door.connect()
+            reader, writer = await activator.connect()
             writer.write(QUERY + body)
-            while not door.cluster.calls:
+            while not activator.cluster.calls:
                 await asyncio.sleep(0.005)
-            door.cluster.serve()
+            activator.cluster.serve()
             echoed = await reader.readexactly(len(QUERY + body))
             assert echoed == QUERY + body
             writer.close()
@@ -376,25 +386,25 @@ def test_of_a_held_client_only_so_much_is_read() -> None:
 
 def test_a_client_that_left_asks_for_nothing() -> None:
     async def scenario() -> None:
-        async with open_door() as door:
-            door.cluster.wakes = False
-            _, writer = await door.connect()
+        async with start_activator() as activator:
+            activator.cluster.wakes = False
+            _, writer = await activator.connect()
             writer.write(QUERY)
-            while not door.cluster.calls:
+            while not activator.cluster.calls:
                 await asyncio.sleep(0.005)
             writer.close()
-            await until(door, "client_left")
-            door.cluster.serve()
-            assert await door.say(NATIVE, NATIVE_PORT) == NATIVE
-            assert door.requests == [NATIVE]
+            await until(activator, "client_left")
+            activator.cluster.serve()
+            assert await activator.say(NATIVE, NATIVE_PORT) == NATIVE
+            assert activator.requests == [NATIVE]
 
     run(scenario)
 
 
 def test_each_side_may_end_its_own_half() -> None:
     async def scenario() -> None:
-        async with open_door() as door:
-            reader, writer = await door.connect()
+        async with start_activator() as activator:
+            reader, writer = await activator.connect()
             writer.write(QUERY)
             assert await reader.readexactly(len(QUERY)) == QUERY
             writer.write(b"last words")
@@ -408,8 +418,8 @@ def test_each_side_may_end_its_own_half() -> None:
 def test_many_bytes_keep_their_order_both_ways() -> None:
     async def scenario() -> None:
         data = random.Random(2).randbytes(8_000_000)
-        async with open_door() as door:
-            reader, writer = await door.connect(NATIVE_PORT)
+        async with start_activator() as activator:
+            reader, writer = await activator.connect(NATIVE_PORT)
             writer.write(NATIVE + data)
             seen = hashlib.sha256()
             left = len(NATIVE) + len(data)
@@ -425,29 +435,31 @@ def test_many_bytes_keep_their_order_both_ways() -> None:
 
 def test_a_replica_that_does_not_answer_is_passed_over() -> None:
     async def scenario() -> None:
-        async with open_door() as door:
-            door.cluster.show(sleep="", replicas=["127.251.255.254", door.cluster.replica])
-            assert await door.say(QUERY) == QUERY
+        async with start_activator() as activator:
+            activator.cluster.show(
+                sleep="", replicas=["127.251.255.254", activator.cluster.replica]
+            )
+            assert await activator.say(QUERY) == QUERY
 
     run(scenario)
 
 
 def test_a_port_that_two_services_claim_leads_nowhere() -> None:
     async def scenario() -> None:
-        async with open_door() as door:
-            door.cluster.show("reports", sleep="xyz")
-            assert await door.say(QUERY) == b""
-            assert door.cluster.calls == []
+        async with start_activator() as activator:
+            activator.cluster.show("reports", sleep="xyz")
+            assert await activator.say(QUERY) == b""
+            assert activator.cluster.calls == []
 
     run(scenario)
 
 
 def test_ports_follow_the_services() -> None:
     async def scenario() -> None:
-        async with open_door() as door:
-            assert door.listeners.ports == {8443, 9440, PORT, NATIVE_PORT}
-            for key in list(door.keeper.directory.targets):
-                door.keeper.directory.drop(key)
-            assert door.listeners.ports == {8443, 9440}
+        async with start_activator() as activator:
+            assert activator.listeners.ports == {8443, 9440, PORT, NATIVE_PORT}
+            for key in list(activator.handler.directory.targets):
+                activator.handler.directory.drop(key)
+            assert activator.listeners.ports == {8443, 9440}
 
     run(scenario)

@@ -29,7 +29,7 @@ from clickhouse_byoc.local.azure.storage.needs import (
 )
 from clickhouse_byoc.local.azure.storage.soft_delete import PERMANENT, with_deleted
 
-ALLOWS = {"x-door-allows": "true"}
+ALLOWS = {"x-gateway-allows": "true"}
 OF_ONE_CONNECTION = ("connection", "keep-alive", "transfer-encoding", "expect")
 IN_BATCH = re.compile(r"^(DELETE|PUT) (\S+) HTTP/1\.1\r\n((?:[^\r]+\r\n)*)", re.MULTILINE)
 BEARER = re.compile(r"^authorization: Bearer (\S+)\r\n", re.MULTILINE | re.IGNORECASE)
@@ -38,7 +38,7 @@ MAX_BODY_BYTES = 5000 * 1024**2
 NOT_ALLOWED = "This request is not authorized to perform this operation using this permission."
 
 
-class Door:
+class Gateway:
     def __init__(self, gate: Gate, session: ClientSession, urls: Mapping[str, str]) -> None:
         self.gate, self.session, self.urls = gate, session, urls
         self.created: dict[tuple[str, str], str] = {}
@@ -82,7 +82,7 @@ class Door:
         headers = {
             name: value
             for name, value in request.headers.items()
-            if not name.lower().startswith((*OF_ONE_CONNECTION, "content-length", "x-door-"))
+            if not name.lower().startswith((*OF_ONE_CONNECTION, "content-length", "x-gateway-"))
         }
         path = resolve_path(request.raw_path)
         path = path.replace(f"/{target.account}{QUEUE_SUFFIX}", f"/{target.account}", 1)
@@ -122,7 +122,7 @@ class Door:
         if (key := self.gate.key_of(target.account)) is None:
             message = "Key based authentication is not permitted on this storage account."
             raise RefusalError(403, "KeyBasedAuthenticationNotPermitted", message)
-        return {"x-door-key": key}
+        return {"x-gateway-key": key}
 
     def delegate(self, request: web.Request, target: Target, body: bytes) -> web.Response:
         scheme, _, token = request.headers.get("Authorization", "").partition(" ")
@@ -162,7 +162,7 @@ class Door:
     def admit_part(self, request: web.Request, part: re.Match[str], deleted: list[Target]) -> str:
         """Each request of a batch has its own token, and Azurite refuses it alone."""
         method, path, headers = part.groups()
-        lines = re.sub(r"(?im)^x-door-.*\n", "", headers)
+        lines = re.sub(r"(?im)^x-gateway-.*\n", "", headers)
         target, query = target_of(request.host, path), dict(parse_qsl(urlsplit(path).query))
         if (token := BEARER.search(lines)) or "skoid" in query:
             lines = BEARER.sub("", lines)
@@ -172,9 +172,9 @@ class Door:
                 else:
                     self.require_delegated(method, target, query)
                 deleted += [target] if method == "DELETE" else []
-                lines += "x-door-allows: true\r\n"
+                lines += "x-gateway-allows: true\r\n"
             except RefusalError:
-                lines += "x-door-allows: false\r\n"
+                lines += "x-gateway-allows: false\r\n"
         return f"{method} {path} HTTP/1.1\r\n{lines}"
 
     async def require_holder(self, target: Target) -> None:
@@ -206,7 +206,7 @@ class Door:
         asked = await request.json()
         target = target_of("", asked["bucket"].replace(".", "/"))
         for key in asked["keys"]:
-            age = {"x-door-backdate": str(asked["seconds"])}
+            age = {"x-gateway-backdate": str(asked["seconds"])}
             await self.send("HEAD", target, f"/{quote(key)}", **age)
         return web.Response(status=204)
 
@@ -247,12 +247,12 @@ async def serve_storage(
             skip_auto_headers=("Content-Type", "Accept-Encoding"),  # Content-Type is signed
         ) as session,
     ):
-        door, application = (
-            Door(gate, session, urls),
+        gateway, application = (
+            Gateway(gate, session, urls),
             web.Application(client_max_size=MAX_BODY_BYTES),
         )
-        application.router.add_put("/local/object-age", door.age_objects)
-        application.router.add_route("*", "/{path:.*}", door.handle)
+        application.router.add_put("/local/object-age", gateway.age_objects)
+        application.router.add_route("*", "/{path:.*}", gateway.handle)
         runner = web.AppRunner(
             application, access_log=None, auto_decompress=False, shutdown_timeout=1
         )
