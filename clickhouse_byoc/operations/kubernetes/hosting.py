@@ -33,14 +33,14 @@ STORAGE_CLASS = Kind(
 )
 
 
-def read_access(cluster: Cluster) -> BucketAccess:
+def fetch_bucket_access(cluster: Cluster) -> BucketAccess:
     data = cluster.get(SECRET, BUCKET_SECRET, SYSTEM_NAMESPACE).get("data") or {}
     return access_from({name: base64.b64decode(text).decode() for name, text in data.items()})
 
 
 def open_own_bucket(cluster: Cluster, name: str) -> DataBucket:
     """Opens the bucket with the deployment's keys, or else with this process's credentials."""
-    return open_bucket(from_this_machine(read_access(cluster), os.environ), name)
+    return open_bucket(from_this_machine(fetch_bucket_access(cluster), os.environ), name)
 
 
 def find_limits(cluster: Cluster) -> list[str]:
@@ -56,7 +56,9 @@ def find_limits(cluster: Cluster) -> list[str]:
             hosting.storage_class, cluster.list(STORAGE_CLASS)
         ),
         "network": lambda: policy_results(cluster),
-        "buckets": lambda: bucket_results(read_access(cluster), buckets, os.environ, writes=False),
+        "buckets": lambda: bucket_results(
+            fetch_bucket_access(cluster), buckets, os.environ, writes=False
+        ),
     }
     results: list[CheckResult] = []
     for area, step in steps.items():
