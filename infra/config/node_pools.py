@@ -78,7 +78,7 @@ LabelValue = Annotated[
 class Taint(Section):
     """Each cloud narrows the key, because it reserves domains of its own."""
 
-    key: str
+    key: str = Field(description="Key of the taint", examples=["example.com/dedicated"])
     value: LabelValue = Field(
         "", description="Value of the taint, which a pod's toleration can match"
     )

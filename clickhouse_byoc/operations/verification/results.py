@@ -7,6 +7,8 @@ from enum import StrEnum
 
 from clickhouse_byoc.seeding.contract_results import Pair
 
+REPORT = "Run again with `--report FILE`, and send the file to the maintainers."
+
 
 class Status(StrEnum):
     OK = "ok"

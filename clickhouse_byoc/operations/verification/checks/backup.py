@@ -20,14 +20,13 @@ from clickhouse_byoc.operations.backups.view import (
 from clickhouse_byoc.operations.services import state as service_state
 from clickhouse_byoc.operations.sql.target import find_target, kept_password
 from clickhouse_byoc.operations.verification.checks.check import Check
-from clickhouse_byoc.operations.verification.checks.resize import REPORT
 from clickhouse_byoc.operations.verification.checks.storage import (
     GENERATED_ROWS_QUERY,
     ROWS,
     TABLE,
     checksum_of,
 )
-from clickhouse_byoc.operations.verification.results import Status, Verdict, failed, ok
+from clickhouse_byoc.operations.verification.results import REPORT, Status, Verdict, failed, ok
 from clickhouse_byoc.operations.verification.scratch import SQL_TIMEOUT_S, USER, Scratch, is_running
 
 BACKUP_BUCKET = "Check the policy of the backup bucket and its KMS key: `byoc drift`."

@@ -18,13 +18,12 @@ from clickhouse_byoc.operations.verification.checks.check import Check
 from clickhouse_byoc.operations.verification.checks.seeding import conclude
 from clickhouse_byoc.operations.verification.checks.start import NODES, wait_for_replicas
 from clickhouse_byoc.operations.verification.plan import FIRST_SIZE, Size
-from clickhouse_byoc.operations.verification.results import Verdict, failed, ok
+from clickhouse_byoc.operations.verification.results import REPORT, Verdict, failed, ok
 from clickhouse_byoc.operations.verification.scratch import SQL_TIMEOUT_S, Answer, Scratch
 from clickhouse_byoc.operations.verification.seeding.replacement import new_replacement
 
 TABLE, BATCH_ROWS = "load", 1_000
 PAUSE_S = 0.5
-REPORT = "Run again with `--report FILE`, and send the file to the maintainers."
 SIGNS_OF_NO_ROOM = (f"{State.SCHEDULE} (", "nodes are available")
 """These come from the controller and from the scheduler. Either can be the first to report it."""
 

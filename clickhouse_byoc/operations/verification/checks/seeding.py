@@ -14,9 +14,9 @@ from clickhouse_byoc.operations.services.changes import Memory, resize_request
 from clickhouse_byoc.operations.services.scaling import scaling_patch
 from clickhouse_byoc.operations.services.services import new_token
 from clickhouse_byoc.operations.verification.checks.check import Check
-from clickhouse_byoc.operations.verification.checks.resize import REPORT
 from clickhouse_byoc.operations.verification.plan import FIRST_SIZE
 from clickhouse_byoc.operations.verification.results import (
+    REPORT,
     SeedingOutcome,
     Verdict,
     failed,

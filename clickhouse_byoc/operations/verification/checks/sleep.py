@@ -10,9 +10,8 @@ from clickhouse_byoc.operations.durations import duration
 from clickhouse_byoc.operations.services import state as service_state
 from clickhouse_byoc.operations.verification.checks.check import Check
 from clickhouse_byoc.operations.verification.checks.clients import allow
-from clickhouse_byoc.operations.verification.checks.resize import REPORT
 from clickhouse_byoc.operations.verification.checks.storage import TABLE, checksum_of
-from clickhouse_byoc.operations.verification.results import Verdict, failed, ok
+from clickhouse_byoc.operations.verification.results import REPORT, Verdict, failed, ok
 from clickhouse_byoc.operations.verification.scratch import Answer, Scratch
 from clickhouse_byoc.operations.verification.site import Nodes
 
