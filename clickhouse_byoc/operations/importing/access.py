@@ -32,6 +32,12 @@ OWN_USERS = tuple(PASSWORD_KEYS)
 """Nothing that is imported applies to these users of the warehouse."""
 UNUSABLE_PASSWORD = "{unusable password}"  # noqa: S105 - a placeholder
 HOSTS = {"host_ip": "IP", "host_names": "NAME", "host_names_regexp": "REGEXP"}
+UNREADABLE_GRANTS = {
+    "ARROW FLIGHT ON *.*": "READ, WRITE ON ARROW_FLIGHT",
+    "READ ON `ARROW FLIGHT`": "READ ON ARROW_FLIGHT",
+    "WRITE ON `ARROW FLIGHT`": "WRITE ON ARROW_FLIGHT",
+}
+"""ClickHouse 26.9 stores these in a form that no replica can parse, so they are respelled."""
 AFTER_IDENTIFIED = (b"HOST", b"DEFAULT", b"SETTINGS", b"GRANTEES", b"IN", b"CREATE", b"ATTACH")
 
 
@@ -155,6 +161,7 @@ def grants(column: str, name: str, tables: Tables) -> Iterator[str]:
             continue
         what = row["access_type"] + (f"({identifier(row['column'])})" if row["column"] else "")
         what += f" ON {granted_object(row)}"
+        what = UNREADABLE_GRANTS.get(what, what)
         if row["is_partial_revoke"]:
             option = "GRANT OPTION FOR " if row["grant_option"] else ""
             yield f"REVOKE {option}{what} FROM {identifier(name)}"

@@ -17,7 +17,7 @@ from clickhouse_byoc.operations.importing.comparing import Verdict
 from clickhouse_byoc.operations.importing.run import Result
 from clickhouse_byoc.operations.importing.survey import Scope
 from tests.local.clickhouse.imports import PASSWORD, USER, Hook, Site, ignore, import_site
-from tests.local.clickhouse.processes import DEFAULT_PASSWORD, QueryError
+from tests.local.clickhouse.processes import DEFAULT_PASSWORD, QueryError, Server
 from tests.waiting import wait_for
 
 EVENTS = "CREATE TABLE t (p UInt8, n UInt64) PARTITION BY p ORDER BY n"
@@ -414,6 +414,11 @@ def test_what_acts_on_its_own_waits_and_what_cannot_be_copied_is_named(site: Sit
         site.query("DROP NAMED COLLECTION login")
 
 
+def has_revocation(replica: Server) -> bool:
+    revoked = "SELECT count() FROM system.grants WHERE role_name = 'unused' AND is_partial_revoke"
+    return replica.query(f"{revoked} AND database = 'guarded'") != "0"
+
+
 def test_users_keep_their_rights_and_their_limits(site: Site) -> None:
     site.fill(
         "guarded",
@@ -448,7 +453,9 @@ def test_users_keep_their_rights_and_their_limits(site: Site) -> None:
     with site.open(Scope(only=("guarded",))) as job:
         result = job.run(job.plan(), passwords=hashes)
     assert [each.subject for each in result.notes] == ["role unused"]
-    assert "ON guarded.* FROM unused" in site.query("SHOW GRANTS FOR unused")
+    for replica in site.replicas:
+        wait_for(lambda r=replica: has_revocation(r), within_s=10, what=f"grants on {replica.rid}")
+        assert "<Fatal>" not in replica.log()
     assert (verdicts(result), result.without_password) == ({}, ["bob", USER])
     for kind in (
         "GRANTS FOR `ann lee`, bob, analyst",
