@@ -51,7 +51,8 @@ class Preloader:
         warehouse = warehouse_from(self.create_guarded(warehouse_document(name)))
         members = first_members(warehouse.keeper.replicas, Standing.MEMBER)
         self.kube.create(credentials_manifest(warehouse))
-        self.kube.create(ServerPasswords(kube=self.kube, clock=now).desired_secret(warehouse) or {})
+        passwords = ServerPasswords(kube=self.kube, clock=now, services_of=lambda _: ())
+        self.kube.create(passwords.desired_secret(warehouse) or {})
         for document in keeper_manifests(self.deployment, replace(warehouse, recorded=members)):
             self.kube.create(document)
             if document["kind"] == "StatefulSet":

@@ -15,7 +15,10 @@ from pathlib import Path
 from clickhouse_byoc.components.kubernetes.names import API_GROUP
 from clickhouse_byoc.infra.access.values import Level
 from clickhouse_byoc.infra.azure import support
+from clickhouse_byoc.infra.azure.access.listing import onboarding_template
 from clickhouse_byoc.infra.azure.access.onboarding_settings import desired_access
+from clickhouse_byoc.infra.azure.access.steps import access_steps
+from clickhouse_byoc.infra.azure.ownership import claim_site
 from clickhouse_byoc.infra.azure.scope import scope
 from clickhouse_byoc.infra.azure.subscription import CLUSTERS
 from clickhouse_byoc.infra.config import parse
@@ -61,7 +64,7 @@ class Operated:
 
     def set_access(self, level: Level) -> None:
         owner = self.stack.azure.addresses.owner()
-        for step in support.access_steps(parse(self.life.onboarding), level, owner):
+        for step in access_steps(parse(self.life.onboarding), level, owner):
             step.make()
 
     def principal(self, phase: str) -> str:
@@ -115,7 +118,7 @@ def prepare(azure: RunningAzure, life: Life, folder: Path) -> Operated:
         organization=life.onboarding["access"]["externalId"],
         client_ids={"provision": onboarded.client_ids["provision"]},
     )
-    assert support.claim_site(site, environment).client_ids == onboarded.client_ids
+    assert claim_site(site, environment).client_ids == onboarded.client_ids
     checks = support.preflight(config, environment)
     problems = [r for check in checks for r in check.results if r.outcome is Outcome.PROBLEM]
     assert problems == [], problems
@@ -130,7 +133,7 @@ def onboard(azure: RunningAzure, life: Life, folder: Path) -> Onboarded:
         return Onboarded(client_ids=ids, expect_no_changes=stack.expect_no_changes)
     proxies = dict.fromkeys(("HTTP_PROXY", "HTTPS_PROXY"), azure.addresses.proxy_url)
     tofu = OpenTofu(Path(program(AZURERM.name)), azure.addresses.owner() | proxies, folder)
-    tofu.apply(support.onboarding_template(parse(life.onboarding), "terraform"))
+    tofu.apply(onboarding_template(parse(life.onboarding), "terraform"))
     plan = partial(tofu.run, "plan", "-detailed-exitcode")
     return Onboarded(client_ids=tofu.output("clientIds"), expect_no_changes=plan)
 

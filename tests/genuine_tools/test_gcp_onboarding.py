@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 
 from clickhouse_byoc.infra.config import parse
-from clickhouse_byoc.infra.gcp import support
+from clickhouse_byoc.infra.gcp.access.listing import onboarding_template
 from clickhouse_byoc.infra.gcp.google import Google
 from clickhouse_byoc.infra.gcp.leftovers import KINDS, OF_CLUSTER, scan
 from clickhouse_byoc.infra.gcp.preflight.customer_resources import check_own_keys, check_shared_vpc
@@ -96,7 +96,7 @@ def shell(shared_proxy: GoogleProxy, tmp_path_factory: pytest.TempPathFactory) -
 
 
 def script(document: Document) -> str:
-    return "\n".join(support.onboarding_template(parse(document), "gcloud")["commands"])
+    return "\n".join(onboarding_template(parse(document), "gcloud")["commands"])
 
 
 def delay_new_accounts(proxy: GoogleProxy, monkeypatch: pytest.MonkeyPatch) -> set[str]:
@@ -149,11 +149,11 @@ def test_gcloud(
 
 def test_opentofu(proxy: GoogleProxy, first: Onboarded, changed: Onboarded, tmp_path: Path) -> None:
     tofu = OpenTofu(provider_binary("gcp"), proxy.env, tmp_path)
-    printed = tofu.apply(support.onboarding_template(parse(FIRST), "terraform"))
+    printed = tofu.apply(onboarding_template(parse(FIRST), "terraform"))
     assert_same(onboarded(proxy.cloud), first)
     assert f"ciIdentityProvider = {json.dumps(f'{POOL}/providers/github')}" in printed
 
-    tofu.apply(support.onboarding_template(parse(CHANGED), "terraform"))
+    tofu.apply(onboarding_template(parse(CHANGED), "terraform"))
     assert_same(onboarded(proxy.cloud), changed)
 
     tofu.run("plan", "-detailed-exitcode")
@@ -241,7 +241,7 @@ def add_what_gke_creates(cloud: Cloud, of: Scope) -> None:
 def test_gcloud_marks_the_project_for_an_organization(proxy: GoogleProxy, shell: Shell) -> None:
     """Runs only the lines for the account that provisions, to save time."""
     document = FIRST | {"access": {"operators": [OPERATOR], "externalId": "of-acme"}}
-    lines = support.onboarding_template(parse(document), "gcloud")["commands"]
+    lines = onboarding_template(parse(document), "gcloud")["commands"]
     [last] = [index for index, line in enumerate(lines) if "of-acme" in line]
     shell.check("\n".join(lines[: last + 1]))
     [(name, account)] = [e for e in onboarded(proxy.cloud).accounts.items() if "provision" in e[0]]

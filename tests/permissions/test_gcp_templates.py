@@ -7,7 +7,8 @@ from collections import Counter
 import pytest
 
 from clickhouse_byoc.infra.config import parse
-from clickhouse_byoc.infra.gcp import program, support
+from clickhouse_byoc.infra.gcp import program
+from clickhouse_byoc.infra.gcp.access.listing import onboarding_template
 from clickhouse_byoc.local.gcp.access.members import NOT_PERMITTED
 from clickhouse_byoc.permissions.gcp.onboarding.gcloud_functions import RETRY
 from clickhouse_byoc.permissions.gcp.onboarding.terraform_ci import POOL
@@ -60,7 +61,7 @@ def stack() -> list[dict]:
 
 @pytest.fixture(scope="module")
 def commands() -> list[list[str]]:
-    script = FAKE_GCLOUD + "\n".join(support.onboarding_template(CONFIG, "gcloud")["commands"])
+    script = FAKE_GCLOUD + "\n".join(onboarding_template(CONFIG, "gcloud")["commands"])
     printed = subprocess.run(["sh", "-ec", script], capture_output=True, text=True, check=True)
     return [line.rstrip().split("\t") for line in printed.stdout.splitlines()]
 
@@ -74,7 +75,7 @@ def accounts(stack: list[dict]) -> dict[str, str]:
 
 
 def test_terraform(stack: list[dict]) -> None:
-    resources = support.onboarding_template(CONFIG, "terraform")["resource"]
+    resources = onboarding_template(CONFIG, "terraform")["resource"]
     created = resources["google_service_account"].values()
     assert {each["account_id"]: each["display_name"] for each in created} == accounts(stack)
     assert grants(each for kind in resources.values() for each in kind.values()) == grants(stack)
@@ -106,7 +107,7 @@ def test_gcloud_creates_the_same_identity_provider(
 
 
 def test_terraform_enables_services_before_it_uses_them() -> None:
-    template = support.onboarding_template(CONFIG, "terraform")
+    template = onboarding_template(CONFIG, "terraform")
     assert "data" not in template, "data sources are read before anything is enabled"
     for kind, made in template["resource"].items():
         for resource in made.values() if kind != "google_project_service" else ():
@@ -117,7 +118,7 @@ def test_terraform_enables_services_before_it_uses_them() -> None:
 def test_terraform_keeps_the_grants_of_an_operator_when_another_is_removed() -> None:
     def admitted(*operators: str) -> dict:
         config = parse(ONBOARDING | {"access": {"operators": operators}})
-        resources = support.onboarding_template(config, "terraform")["resource"]
+        resources = onboarding_template(config, "terraform")["resource"]
         return resources["google_service_account_iam_member"]
 
     stays, leaves = "user:a.b@acme.example", "user:a_b@acme.example"
@@ -141,7 +142,7 @@ def test_gcloud_stops_at_once_if_the_organization_refuses_the_operator(
 ) -> None:
     refusal = f'*" add-iam-policy-binding "*TokenCreator*) echo "{error}" >&2; return 1 ;;'
     fake = FAKE_GCLOUD.replace("*) printf", f"{refusal}\n*) printf")
-    lines = support.onboarding_template(CONFIG, "gcloud")["commands"]
+    lines = onboarding_template(CONFIG, "gcloud")["commands"]
     script = "\n".join((fake, 'sleep() { echo "slept $1"; }', *lines))
     done = subprocess.run(["sh", "-ec", script], capture_output=True, text=True, check=False)
     assert done.returncode != 0
@@ -157,9 +158,7 @@ def test_only_accounts_that_create_nodes_may_act_as_nodes(stack: list[dict]) -> 
 
 def test_each_tool_marks_the_account_that_provisions(stack, commands) -> None:
     mark = "byoc-external-id=of-acme"
-    accounts = support.onboarding_template(CONFIG, "terraform")["resource"][
-        "google_service_account"
-    ]
+    accounts = onboarding_template(CONFIG, "terraform")["resource"]["google_service_account"]
     assert accounts["acme_provision"]["description"] == mark
     assert [e["accountId"] for e in stack if e.get("description") == mark] == ["acme-provision"]
     [update] = [each for each in commands if flags(each).get("description") == mark]

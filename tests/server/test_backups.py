@@ -1,3 +1,4 @@
+from dataclasses import astuple
 from typing import Any
 
 import pytest
@@ -51,7 +52,7 @@ def test_a_change_of_the_schedule(
 ) -> None:
     change = schedule_change(before, Configuration.model_validate(body).sent_fields())
     after = {key: value for key, value in (before | change).items() if value is not None}
-    assert tuple(configuration_document(after).values()) == expected
+    assert astuple(configuration_document(after))[:3] == expected
 
 
 def test_a_start_time_and_a_period_that_does_not_fit_are_refused() -> None:

@@ -11,6 +11,7 @@ from clickhouse_byoc.common.folders import CODE
 from clickhouse_byoc.errors import InvalidRequestError
 from clickhouse_byoc.infra.access.versions import is_row, read_rows
 from clickhouse_byoc.infra.azure import support
+from clickhouse_byoc.infra.azure.access.listing import onboarding_template, operator_access
 from clickhouse_byoc.infra.config import ConfigError, parse
 from clickhouse_byoc.infra.config.stack import Cloud
 from clickhouse_byoc.local.plugins.terraform.azure import has_login
@@ -98,14 +99,14 @@ def test_pipelines_need_no_operator_and_twenty_operators_fit() -> None:
 
 
 def test_show_lists_what_is_granted_with_its_resource_and_condition() -> None:
-    whole = support.operator_access(parse(ONBOARDING))
+    whole = operator_access(parse(ONBOARDING))
     assert {each.action for each in whole.permissions} == {row.title for row in OPERATOR_ROWS}
     assert {SUBNET, ZONE, PEER} < {each.resource for each in whole.permissions}
     assert {each.action for each in whole.permissions if each.conditions} == {
         f"Microsoft.Authorization/roleAssignments/{verb}" for verb in ("write", "delete")
     }
     assert json.loads(json.dumps(whole.policies))["roles"]["acme-read"]["trusts"] == [OPERATOR]
-    shrunk = support.operator_access(parse(access("granted", "operate")))
+    shrunk = operator_access(parse(access("granted", "operate")))
     assert {each.phases for each in shrunk.permissions} == {("operate",)}
     assert "acme-provision" not in {role.name for role in shrunk.roles}
 
@@ -119,9 +120,9 @@ def test_diff_reads_the_rows_of_the_operator_and_of_the_deployment() -> None:
 
 def test_only_an_onboarding_stack_has_a_template_and_only_for_terraform() -> None:
     with pytest.raises(InvalidRequestError, match="kind: onboarding"):
-        support.onboarding_template(parse(SITE), "terraform")
+        onboarding_template(parse(SITE), "terraform")
     with pytest.raises(InvalidRequestError, match="use terraform"):
-        support.onboarding_template(parse(ONBOARDING), "gcloud")
+        onboarding_template(parse(ONBOARDING), "gcloud")
 
 
 TYPES = {
@@ -157,7 +158,7 @@ def in_pulumis_form(resource: Document) -> Document:
 
 def test_the_stack_creates_and_exports_what_the_template_does() -> None:
     config = parse(ONBOARDING)
-    text = json.dumps(support.onboarding_template(config, "terraform"))
+    text = json.dumps(onboarding_template(config, "terraform"))
     for reference, value in REFERENCES.items():
         text = re.sub(rf"\$\{{azurerm_{reference}\}}", value, text)
     template, stack = json.loads(text), run(lambda: support.onboard(config), lookups=LOOKUPS)
@@ -174,7 +175,7 @@ def test_the_stack_creates_and_exports_what_the_template_does() -> None:
 def test_the_identities_that_data_depends_on_cannot_be_destroyed() -> None:
     key = f"{SHARED}/providers/Microsoft.KeyVault/vaults/acme-keys/keys/storage"
     config = parse(access("keys", [key]))
-    template = support.onboarding_template(config, "terraform")["resource"]
+    template = onboarding_template(config, "terraform")["resource"]
     identities = template["azurerm_user_assigned_identity"].values()
     kept = {each["name"] for each in identities if each["lifecycle"]["prevent_destroy"]}
     assert kept == {"acme-cluster", "acme-node", "acme-dns", "acme-keys"}

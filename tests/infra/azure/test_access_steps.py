@@ -11,9 +11,8 @@ import pytest
 
 from clickhouse_byoc.errors import InvalidRequestError, OperationError
 from clickhouse_byoc.infra.access.values import Level
-from clickhouse_byoc.infra.azure import support
 from clickhouse_byoc.infra.azure.access.onboarding_settings import desired_access
-from clickhouse_byoc.infra.azure.access.steps import ASSIGNMENTS, IDENTITIES
+from clickhouse_byoc.infra.azure.access.steps import ASSIGNMENTS, IDENTITIES, access_steps
 from clickhouse_byoc.infra.azure.preflight.account import check_workspaces
 from clickhouse_byoc.infra.azure.subscription import subscription_of
 from clickhouse_byoc.infra.config import parse
@@ -54,7 +53,7 @@ class Subscription:
     identities: dict[str, Document]
 
     def change(self, level: Level, stack: Document = ONBOARDING) -> list[str]:
-        steps = support.access_steps(parse(stack), level, self.azure.addresses.owner())
+        steps = access_steps(parse(stack), level, self.azure.addresses.owner())
         for step in steps:
             step.make()
         return [step.text for step in steps]
@@ -281,7 +280,7 @@ def test_errors_say_what_to_do(subscription: Subscription) -> None:
     assert "byoc:name" in missing.value.remedy
     operator = azure.addresses.federated(client, azure.assertion(**OPERATOR))
     with pytest.raises(OperationError, match="403") as refused:
-        support.access_steps(parse(ONBOARDING), Level.NONE, operator)
+        access_steps(parse(ONBOARDING), Level.NONE, operator)
     assert "owner" in refused.value.remedy
     azure.call("DELETE", subscription.identities["read"]["id"]).raise_for_status()
     with pytest.raises(OperationError, match="acme-read does not exist"):

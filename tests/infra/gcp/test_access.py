@@ -8,7 +8,8 @@ import pytest
 from clickhouse_byoc.errors import InvalidRequestError
 from clickhouse_byoc.infra.config import parse
 from clickhouse_byoc.infra.deploying import deploy
-from clickhouse_byoc.infra.gcp import program, support
+from clickhouse_byoc.infra.gcp import program
+from clickhouse_byoc.infra.gcp.access.listing import onboarding_template, operator_access
 from clickhouse_byoc.permissions.gcp.operator import OPERATOR_ROWS, READING_ROWS
 from clickhouse_byoc.permissions.gcp.rows import GRANTABLE, Feature, Limit
 from clickhouse_byoc.permissions.phases import Phase
@@ -99,22 +100,22 @@ def test_other_tools_get_the_same_roles() -> None:
     config = parse(ONBOARDING)
     made = {role.inputs["roleId"]: set(role.inputs["permissions"])
             for role in onboarded().all(CUSTOM_ROLE)}  # fmt: skip
-    terraform = support.onboarding_template(config, "terraform")["resource"]
+    terraform = onboarding_template(config, "terraform")["resource"]
     roles = terraform["google_project_iam_custom_role"].values()
     assert {role["role_id"]: set(role["permissions"]) for role in roles} == made
-    commands = support.onboarding_template(config, "gcloud")["commands"]
+    commands = onboarding_template(config, "gcloud")["commands"]
     assert sum(command.startswith("retry ensure_role ") for command in commands) == len(made)
     with pytest.raises(InvalidRequestError, match="terraform, gcloud"):
-        support.onboarding_template(config, "cloudformation")
+        onboarding_template(config, "cloudformation")
 
 
 def test_the_permissions_are_listed_with_their_conditions() -> None:
-    access = support.operator_access(parse(ONBOARDING))
+    access = operator_access(parse(ONBOARDING))
     by_action = {each.action: each for each in access.permissions}
     assert "hasOnly" in by_action["resourcemanager.projects.setIamPolicy"].conditions[0]
     assert by_action["container.clusters.create"].phases == ("provision",)
     with pytest.raises(InvalidRequestError, match=r"byoc:access\.operators is not set"):
-        support.operator_access(parse({k: v for k, v in ONBOARDING.items()
+        operator_access(parse({k: v for k, v in ONBOARDING.items()
                                        if k not in ("kind", "access")}))  # fmt: skip
 
 

@@ -8,7 +8,8 @@ import pytest
 
 from clickhouse_byoc.infra.config import ConfigError, parse
 from clickhouse_byoc.infra.deploying import deploy
-from clickhouse_byoc.infra.gcp import program, support
+from clickhouse_byoc.infra.gcp import program
+from clickhouse_byoc.infra.gcp.access.listing import onboarding_template
 from clickhouse_byoc.permissions.ci import CiSystem
 from clickhouse_byoc.permissions.gcp.ci import Pipelines, federation
 from clickhouse_byoc.permissions.gcp.names import Scope
@@ -112,7 +113,7 @@ def test_on_gitlab_the_branch_and_the_environment_count() -> None:
 
 
 def test_terraform_gets_the_same_pipelines() -> None:
-    made = support.onboarding_template(parse(ONBOARDING), "terraform")["resource"]
+    made = onboarding_template(parse(ONBOARDING), "terraform")["resource"]
     assert len(made["google_iam_workload_identity_pool_provider"]) == 1
     assert len(made["google_storage_bucket_iam_member"]) == 4
     assert len(made["google_kms_crypto_key_iam_member"]) == 2
