@@ -139,3 +139,6 @@ def format_bytes(count: int) -> str:
             break
         size /= 1024
     return f"{count} B" if unit == "B" else f"{size:.1f} {unit}"
+
+
+BackedUpTable = TableFigures  # programs for earlier releases import this name

@@ -91,3 +91,8 @@ def service_view(document: ReadOnlyDocument) -> ServiceView:
         conditions=status.conditions,
         problems=problems_in(status),
     )
+
+
+# Programs for earlier releases import these names.
+ConditionView, CopyView, EndpointView = ConditionStatus, CopyStatus, EndpointStatus
+OperationView, ReplicaView = OperationStatus, ReplicaStatus

@@ -131,3 +131,6 @@ def keeper_change(conditions: tuple[ConditionStatus, ...]) -> str:
     if sized is None or sized.status == "True":
         return ""
     return f"{sized.reason}: {sized.message}" if sized.message else sized.reason
+
+
+KeeperMemberView = MemberStatus  # programs for earlier releases import this name

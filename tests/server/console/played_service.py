@@ -96,7 +96,9 @@ class PlayedService:
         self.play.reach("shop", **status)
         written = self.play.read("shop")["status"]
         self.wait_until(
-            lambda known: known.status == written and "status" in (known.warehouse or ())
+            lambda known: (
+                known.document.get("status") == written and "status" in (known.warehouse or ())
+            )
         )
 
     def wait_until(self, holds: Callable[[Any], object]) -> None:
