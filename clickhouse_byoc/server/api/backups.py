@@ -162,8 +162,8 @@ def configure(
     access.record(
         "service_update_backup_configuration",
         service_id=access.service_id,
-        before=vars(configuration_document(before)),
-        after=vars(configuration_document(after)),
+        before=recorded_schedule(before),
+        after=recorded_schedule(after),
     )
     return success(access.request, configuration_document(after))
 
@@ -272,6 +272,11 @@ def configuration_document(section: Mapping[str, Any]) -> answers.BackupSchedule
         backup_retention_period_in_hours=plan.retention_hours,
         backup_start_time=section.get("startTime"),
     )
+
+
+def recorded_schedule(section: Mapping[str, Any]) -> dict[str, Any]:
+    """Returns the values for an activity. The time of the next backup is not a setting."""
+    return {k: v for k, v in vars(configuration_document(section)).items() if k != "next_backup_at"}
 
 
 def schedule_change(before: Mapping[str, Any], given: Mapping[str, Any]) -> dict[str, Any]:
