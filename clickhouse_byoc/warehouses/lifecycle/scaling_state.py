@@ -55,7 +55,3 @@ def mark_from(annotations: Mapping[str, str]) -> Mark:
 
 def units_of(gib: int | None) -> int | None:
     return None if gib is None else gib // UNIT_GIB
-
-
-def gib_of(units: int | None) -> int | None:
-    return None if units is None else units * UNIT_GIB
