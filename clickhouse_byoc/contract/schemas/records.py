@@ -5,7 +5,6 @@ dataclass, or a tuple of one of these. Each may also allow None.
 """
 
 from collections.abc import Callable, Iterator, Mapping
-from contextlib import suppress
 from copy import deepcopy
 from dataclasses import MISSING, dataclass, fields, is_dataclass
 from datetime import datetime
@@ -149,8 +148,11 @@ def read_fields(
                 raise KeyError(each.key)
             found[each.name] = parse(value)
         elif value or isinstance(value, int) or (value == "" and each.stored_type is str):
-            with suppress(*PARSE_ERRORS if lenient else ()):
+            try:
                 found[each.name] = parse(value)
+            except PARSE_ERRORS:
+                if not lenient:
+                    raise
     return found
 
 
