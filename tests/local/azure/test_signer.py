@@ -11,6 +11,7 @@ from pathlib import Path
 import httpx
 import pytest
 
+from clickhouse_byoc.clouds import disk_credentials
 from clickhouse_byoc.clouds.azure import signer
 from clickhouse_byoc.clouds.azure.container import Container
 from clickhouse_byoc.clouds.azure.rest import storage_api
@@ -75,7 +76,7 @@ def test_an_old_signature_is_renewed_or_else_kept_and_reported(
 ) -> None:
     disks, file = {"objects": signer.Disk(Container(DATA, storage_api()))}, tmp_path / "objects.xml"
     file.write_text("old")
-    monkeypatch.setattr(signer, "SIGNER_PORT", port := free_port("127.0.0.1"))
+    monkeypatch.setattr(disk_credentials, "SIGNER_PORT", port := free_port("127.0.0.1"))
     signer.serve_metrics("127.0.0.1", file)
 
     def age_hours() -> int:
