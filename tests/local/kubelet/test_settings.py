@@ -34,4 +34,4 @@ def test_an_unusable_kubeconfig_is_named(tmp_path: Path, capsys: pytest.CaptureF
     kubeconfig.write_text("current-context: x\ncontexts: []\n")
     argv = [*REQUIRED, "--kubeconfig", str(kubeconfig), "--root", str(tmp_path / "root")]
     assert main(argv) == 1
-    assert f"The kubeconfig {kubeconfig} lacks" in capsys.readouterr().err
+    assert f"The kubeconfig {kubeconfig} has no context 'x'" in capsys.readouterr().err
