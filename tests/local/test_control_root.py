@@ -40,7 +40,8 @@ def test_every_module_imports_with_the_images_own_dependencies(
     monkeypatch.setenv("PATH", f"{os.environ['PATH']}:{Path(program('bwrap')).parent}")
     found = find_control(os.environ, print, cloud)
     image = read_image(control_image(found, ROOT))
-    others = [f"clouds.{other}" for other in PUBLIC_CLOUDS if other is not cloud]
+    own = (Cloud.AWS, Cloud.KUBERNETES) if cloud is Cloud.AWS else (cloud,)  # these share an image
+    others = [f"clouds.{other}" for other in Cloud if other not in own]
     jail = Jail(
         folder=tmp_path / "0",
         argv=image.argv(("python", "-c", IMPORT_ALL, *others), ()),

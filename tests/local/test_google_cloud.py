@@ -38,7 +38,7 @@ def test_genuine_nodes_are_for_aws_and_a_refused_reset_deletes_nothing(
 ) -> None:
     state = Instance(checkout=tmp_path, block=20).state_dir
     state.mkdir(parents=True)
-    with pytest.raises(LocalError, match=f"only work with the local AWS, not with {cloud}"):
+    with pytest.raises(LocalError, match=f"local AWS or without a cloud, not with {cloud}"):
         life.reset(tmp_path, {}, print, Nodes.GENUINE, cloud)
     assert state.exists()
 
