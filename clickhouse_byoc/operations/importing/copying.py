@@ -108,18 +108,22 @@ class Copier:
         return staging
 
     def join_pieces(self, partition: str, parts: list[Part], separate: list[Part]) -> str:
-        """Returns the staging table, or "" if the source merged a part before it was read."""
+        """Returns the staging table, or "" if the source merged a part before it was read, or if
+        the pieces cannot be joined whole."""
         done = 0
         for part in separate:
             if not self.copy_piece(partition, parts, part, done):
                 return ""
             done += part.rows
         staging = self.workspace.create_staging(self.transfer.target)
-        keep_equal_parts = "MODIFY SETTING replicated_deduplication_window = 0"
-        self.session.run(f"ALTER TABLE {work_table(staging)} {keep_equal_parts}")
-        for part in separate:
-            piece = (WORK_DATABASE, self.piece_name(partition, part, parts))
-            self.session.run(attach((WORK_DATABASE, staging), piece, None))
+        names = [self.piece_name(partition, part, parts) for part in separate]
+        for name in names:
+            self.session.run(attach((WORK_DATABASE, staging), (WORK_DATABASE, name), None))
+        # ClickHouse silently skips a part that equals one from an earlier ATTACH. A deduplication
+        # window of 0 does not prevent that: it only lets a background task forget the earlier one.
+        if self.workspace.have_equal_parts(names):
+            self.workspace.drop([staging])
+            return ""
         self.insert_rest(staging, {partition: parts}, separate, done)
         return staging
 

@@ -80,6 +80,12 @@ class Workspace:
         query = f"SELECT name FROM system.tables WHERE database = {literal(WORK_DATABASE)}"
         return {row["name"] for row in self.session.rows(query)}
 
+    def have_equal_parts(self, tables: Collection[str]) -> bool:
+        """Checks whether two of the tables have the same part, or had it until a recent merge."""
+        where = f"database = {literal(WORK_DATABASE)} AND {one_of('table', tables)} AND rows > 0"
+        shared = "GROUP BY hash_of_all_files HAVING uniqExact(table) > 1"
+        return bool(self.session.rows(f"SELECT 1 FROM system.parts WHERE {where} {shared} LIMIT 1"))
+
     def create_staging(self, target: Table) -> str:
         """Uses the engine and TTL of the target, which takes over the parts unchanged."""
         name = STAGING + uuid.uuid4().hex

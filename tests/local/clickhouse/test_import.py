@@ -197,8 +197,8 @@ def test_a_killed_command_continues_without_duplicates(site: Site, text: str) ->
 
 
 def test_a_large_partition_continues_at_its_next_part(site: Site) -> None:
-    same_rows = "INSERT INTO t SELECT 0, cityHash64(number) FROM numbers(10000)"
-    site.fill("large", EVENTS, "SYSTEM STOP MERGES t", *[same_rows] * 3)
+    rows = "INSERT INTO t SELECT 0, rand64() FROM numbers(10000)"
+    site.fill("large", EVENTS, "SYSTEM STOP MERGES t", *[rows] * 3)
     run_until_killed(site, "large", "RENAME TABLE", skip=1, batch_bytes=10_000)
 
     sent: list[str] = []
@@ -212,6 +212,22 @@ def test_a_large_partition_continues_at_its_next_part(site: Site) -> None:
     assert verdicts(site.run("large", before=sent.append, batch_bytes=10_000)) == {}
     assert [each for each in sent if "_part = " in each] == []
     assert site.query("SELECT count() FROM large.t") == "30001"
+    assert work_tables(site) == []
+
+
+def test_equal_parts_of_a_large_partition_all_arrive(site: Site) -> None:
+    def stop_cleanup(statement: str) -> None:
+        """The warehouse remembers every attached part, as it does for a while under load."""
+        for replica in site.replicas if statement.startswith("CREATE TABLE `byoc_import`") else ():
+            replica.query("SYSTEM STOP CLEANUP")
+
+    same_rows = "INSERT INTO t SELECT 0, cityHash64(number) FROM numbers(10000)"
+    site.fill("equal", EVENTS, "SYSTEM STOP MERGES t", *[same_rows] * 3)
+    result = site.run("equal", after=stop_cleanup, batch_bytes=10_000)
+    for replica in site.replicas:
+        replica.query("SYSTEM START CLEANUP")
+    assert verdicts(result) == {}
+    assert site.query("SELECT count() FROM equal.t") == "30000"
     assert work_tables(site) == []
 
 
