@@ -98,7 +98,7 @@ def workspace(
     def service_answer(asked: ServiceAccess) -> Response:
         return success(asked.request, service_document(infrastructure, document, None))
 
-    monkeypatch.setattr(api.plane.clusters, "service", lambda *_: known)
+    monkeypatch.setattr(api.plane.clusters, "service", lambda *_: replace(known))  # reads anew
     monkeypatch.setattr(api.plane.clusters, "cluster", lambda _: None)
     monkeypatch.setattr(services, "service_answer", service_answer)
     monkeypatch.setattr(queries, "find_console", find_console)
