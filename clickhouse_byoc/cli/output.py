@@ -16,6 +16,7 @@ from enum import Enum
 from typing import Any
 
 from clickhouse_byoc.contract.documents import UNKNOWN
+from clickhouse_byoc.contract.schemas.records import camel_case
 
 PIPE_WIDTH = 10_000
 COLOURS: Mapping[str, str] = {
@@ -130,11 +131,6 @@ def json_value(value: Any) -> Any:
     if isinstance(value, list | tuple):
         return [json_value(item) for item in value]
     return value
-
-
-def camel_case(name: str) -> str:
-    first, *rest = name.split("_")
-    return first + "".join(word.capitalize() for word in rest)
 
 
 def age(since: datetime | None, now: datetime | None = None) -> str:

@@ -28,6 +28,7 @@ READERS_OF_OTHER_KINDS = {
     "controller/kubernetes/access.py",
     "controller/kubernetes/cached_fields.py",
     "controller/kubernetes/cluster.py",
+    "controller/kubernetes/replicas.py",
     "operations/bill.py",
     "controller/kubernetes/init_containers.py",
     "controller/kubernetes/lease.py",

@@ -52,8 +52,7 @@ def attributes_of(kind: Any) -> tuple[Attribute, ...]:
         own_type, declared = get_args(each.type)
         if isinstance(own_type, UnionType):
             own_type = next(one for one in get_args(own_type) if one is not NoneType)
-        first, *others = each.name.split("_")
-        section, _, key = (declared.key or first + "".join(map(str.title, others))).rpartition(".")
+        section, _, key = (declared.key or camel_case(each.name)).rpartition(".")
         attribute = Attribute(
             name=each.name,
             field=declared,
@@ -64,6 +63,11 @@ def attributes_of(kind: Any) -> tuple[Attribute, ...]:
         )
         found.append(attribute)
     return tuple(found)
+
+
+def camel_case(name: str) -> str:
+    first, *rest = name.split("_")
+    return first + "".join(word.capitalize() for word in rest)
 
 
 def item_type(kind: Any) -> Any:

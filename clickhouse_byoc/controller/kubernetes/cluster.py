@@ -1,8 +1,7 @@
-"""The cluster, accessed through the Kubernetes API. Every replica has its own StatefulSet."""
+"""The cluster, accessed through the Kubernetes API."""
 
 import base64
 from collections.abc import Callable, Mapping, Sequence
-from contextlib import nullcontext, suppress
 from datetime import datetime
 from typing import Any
 
@@ -13,9 +12,6 @@ from clickhouse_byoc.contract.model import Deployment, Service, Warehouse
 from clickhouse_byoc.contract.names import (
     FACTS,
     FINALIZER,
-    REPLICA_LABEL,
-    SERVICE_LABEL,
-    SERVING_LABEL,
     SYSTEM_NAMESPACE,
     WAREHOUSE_LABEL,
 )
@@ -25,19 +21,16 @@ from clickhouse_byoc.contract.warehouse_spec import Retention
 from clickhouse_byoc.controller.cluster import (
     Key,
     Login,
-    Peer,
     ReplicaObservation,
     WarehouseObservation,
 )
 from clickhouse_byoc.controller.kubernetes import database_catalog
 from clickhouse_byoc.controller.kubernetes.awaited_nodes import AwaitedNodes
-from clickhouse_byoc.controller.kubernetes.backups import ensure_role_secrets
 from clickhouse_byoc.controller.kubernetes.client import (
     SERVICE,
     WAREHOUSE,
     KubeClient,
     KubeConflictError,
-    KubeNotFoundError,
 )
 from clickhouse_byoc.controller.kubernetes.credentials import KubeCredentials
 from clickhouse_byoc.controller.kubernetes.earlier_replicas import record_requests
@@ -48,15 +41,15 @@ from clickhouse_byoc.controller.kubernetes.keeper_documents import is_rolling, m
 from clickhouse_byoc.controller.kubernetes.operator_login import operator_login
 from clickhouse_byoc.controller.kubernetes.own_configs import KubeOwnConfigs
 from clickhouse_byoc.controller.kubernetes.parsed_objects import ParsedObjects
-from clickhouse_byoc.controller.kubernetes.replica_documents import pod_phase, replicas_from
+from clickhouse_byoc.controller.kubernetes.replica_documents import replicas_from
 from clickhouse_byoc.controller.kubernetes.replica_settings import ReplicaSettings
 from clickhouse_byoc.controller.kubernetes.replica_volumes import KubeReplicaVolumes
+from clickhouse_byoc.controller.kubernetes.replicas import KubeReplicas
 from clickhouse_byoc.controller.kubernetes.seeds import KubeSeeds
 from clickhouse_byoc.controller.kubernetes.server_passwords import ServerPasswords
 from clickhouse_byoc.controller.last_results import LastResults
 from clickhouse_byoc.scaling.database_catalog import Catalog
-from clickhouse_byoc.scaling.replicas import DatabaseChanges, PodPhase
-from clickhouse_byoc.scaling.seeds import SeedRecord
+from clickhouse_byoc.scaling.replicas import DatabaseChanges
 from clickhouse_byoc.warehouses.admission import warehouses_of_namesakes
 from clickhouse_byoc.warehouses.keeper.manifests import keeper_manifests
 from clickhouse_byoc.warehouses.lifecycle.status import Reported, ReportedWarehouse, reported_from
@@ -65,9 +58,7 @@ from clickhouse_byoc.warehouses.manifests.data_keys import (
     keyring_manifest,
     keyring_name,
 )
-from clickhouse_byoc.warehouses.manifests.own_config import own_secret_name
 from clickhouse_byoc.warehouses.manifests.parts import keeper_selector, service_selector
-from clickhouse_byoc.warehouses.manifests.replica import replica_manifests
 from clickhouse_byoc.warehouses.manifests.service import service_manifests
 from clickhouse_byoc.warehouses.server.data_keys import WRAPPED_FILE, DataKey, keyring_from
 
@@ -79,19 +70,18 @@ Clock = Callable[[], datetime]
 CloudOf = Callable[[str], ServerCloud]
 """Returns how servers in a region use the cloud."""
 
-ORPHANED: dict[str, Any] = {"metadata": {"labels": {REPLICA_LABEL: None}}}
 
-
-class KubernetesCluster:
+class KubernetesCluster(KubeReplicas):
     def __init__(
         self, kube: KubeClient, *, clock: Clock, server_cloud: CloudOf, cloud: str = ""
     ) -> None:
         """`cloud` names the only cloud that this controller knows."""
-        self.kube = kube
+        super().__init__(kube)
         self.clock = clock
         self.server_cloud = server_cloud
         self.cloud = cloud
         self.parse_service = ParsedObjects(service_from)
+        self.parse_reported = ParsedObjects(reported_in)
         self.parse_warehouse = ParsedObjects(warehouse_from)
         self.parse_deployment = ParsedObjects(self.deployment_in)
         self.keeper_manifests = LastResults(keeper_manifests)
@@ -128,7 +118,7 @@ class KubernetesCluster:
 
     def service(self, key: Key) -> tuple[Service, Reported] | None:
         found = self.kube.find(SERVICE, key.namespace, key.name)
-        return (self.parse_service(found), reported_in(found)) if found else None
+        return (self.parse_service(found), self.parse_reported(found)) if found else None
 
     def services(self, namespace: str) -> Sequence[Service]:
         return [self.parse_service(found) for found in self.kube.list(SERVICE, namespace, {})]
@@ -317,82 +307,6 @@ class KubernetesCluster:
         for sibling in self.services_of(Key(namespace, service.warehouse)):
             self.kube.refresh_object(SERVICE, namespace, sibling.name)
         return True
-
-    def peers(self, services: Sequence[Service]) -> Sequence[Peer]:
-        """Returns the serving replicas of these services, which belong to one warehouse."""
-        by_name = {service.name: service for service in services}
-        if not by_name:
-            return []
-        first = services[0]
-        labels = {WAREHOUSE_LABEL: first.warehouse, SERVING_LABEL: "true"}
-        return [
-            peer_from(pod, by_name)
-            for pod in self.kube.list("Pod", first.namespace, labels)
-            if pod_phase(pod) is PodPhase.READY
-            and pod["metadata"]["labels"].get(SERVICE_LABEL) in by_name
-        ]
-
-    def ensure_replica(
-        self,
-        deployment: Deployment,
-        warehouse: Warehouse,
-        service: Service,
-        rid: str,
-        seed: SeedRecord | None = None,
-    ) -> None:
-        ensure_role_secrets(self.kube, deployment, warehouse)
-        for document in replica_manifests(deployment, warehouse, service, rid, seed):
-            self.kube.apply(document)
-
-    def set_serving(self, service: Service, rid: str, *, serving: bool) -> None:
-        labels = {SERVING_LABEL: "true" if serving else None}
-        with suppress(KubeNotFoundError) if not serving else nullcontext():
-            self.kube.patch(
-                "Pod", service.namespace, service.pod_name(rid), {"metadata": {"labels": labels}}
-            )
-
-    def note(self, service: Service, rid: str, notes: Mapping[str, str | None]) -> None:
-        self.kube.patch(
-            "StatefulSet",
-            service.namespace,
-            service.replica_name(rid),
-            {"metadata": {"annotations": dict(notes)}},
-        )
-
-    def stop(self, service: Service, rid: str) -> None:
-        self.scale(service, rid, 0)
-
-    def start(self, service: Service, rid: str) -> None:
-        self.scale(service, rid, 1)
-
-    def scale(self, service: Service, rid: str, replicas: int) -> None:
-        name = service.replica_name(rid)
-        self.kube.patch("StatefulSet", service.namespace, name, {"spec": {"replicas": replicas}})
-
-    def delete_replica(self, service: Service, rid: str, *, keep_volume: bool) -> None:
-        """Deletes the volume first and the ConfigMap last, so that a partly deleted replica can
-        still be found by its label."""
-        namespace, name = service.namespace, service.replica_name(rid)
-        claim = service.claim_name(rid)
-        if keep_volume:
-            with suppress(KubeNotFoundError):
-                self.kube.patch("PersistentVolumeClaim", namespace, claim, ORPHANED)
-        else:
-            self.kube.delete("PersistentVolumeClaim", namespace, claim)
-        self.kube.delete("StatefulSet", namespace, name)
-        self.kube.delete("Secret", namespace, own_secret_name(service, rid))
-        self.kube.delete("ConfigMap", namespace, name)
-
-
-def peer_from(pod: Mapping[str, Any], services: Mapping[str, Service]) -> Peer:
-    labels = pod["metadata"]["labels"]
-    return Peer(
-        rid=labels[REPLICA_LABEL],
-        service=labels[SERVICE_LABEL],
-        address=pod["status"]["podIP"],
-        read_only=services[labels[SERVICE_LABEL]].read_only,
-        image=pod["spec"]["containers"][0]["image"],
-    )
 
 
 def reported_in(document: Document) -> Reported:

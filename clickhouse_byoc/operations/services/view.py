@@ -7,12 +7,14 @@ from datetime import datetime
 
 from clickhouse_byoc.contract.conditions import ConditionStatus
 from clickhouse_byoc.contract.documents import UNKNOWN, ReadOnlyDocument
+from clickhouse_byoc.contract.model import Service
 from clickhouse_byoc.contract.objects import service_from
 from clickhouse_byoc.contract.problems import Problem, problems_in
 from clickhouse_byoc.contract.service_status import (
     CopyStatus,
     OperationStatus,
     ReplicaStatus,
+    ServiceStatus,
     service_status_of,
 )
 from clickhouse_byoc.contract.serving_state import EndpointStatus
@@ -76,7 +78,7 @@ def service_view(document: ReadOnlyDocument) -> ServiceView:
         role=service.role.value,
         access=service.access.value,
         desired=service.desired.value,
-        phase="Deleting" if service.deleting else status.phase or UNKNOWN,
+        phase=shown_phase(service, status),
         ready_replicas=status.ready_replicas,
         wanted_replicas=service.replicas,
         size=status.size or str(service.asked_size or service.smallest),
@@ -91,6 +93,10 @@ def service_view(document: ReadOnlyDocument) -> ServiceView:
         conditions=status.conditions,
         problems=problems_in(status),
     )
+
+
+def shown_phase(service: Service, status: ServiceStatus) -> str:
+    return "Deleting" if service.deleting else status.phase or UNKNOWN
 
 
 # Programs for earlier releases import these names.

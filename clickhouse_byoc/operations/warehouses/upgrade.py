@@ -198,7 +198,7 @@ def view_of(
     return UpgradeView(
         version=status.version or UNKNOWN,
         waits=current.message if current and current.status == "False" else "",
-        heard=is_observed(warehouse),
+        heard=is_observed(warehouse, status),
         rolled=tuple(sorted(name for name in done if done[name])),
         rolling=tuple(sorted(name for name in done if not done[name])),
         problem=next(filter(None, (problem_of(each, image) for each in services)), ""),

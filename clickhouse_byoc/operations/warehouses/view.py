@@ -16,7 +16,11 @@ from clickhouse_byoc.contract.problems import Problem, problems_in
 from clickhouse_byoc.contract.timestamps import parse_optional_timestamp
 from clickhouse_byoc.contract.unreadable import parser
 from clickhouse_byoc.contract.warehouse_spec import can_pack_parts
-from clickhouse_byoc.contract.warehouse_status import EncryptionStatus, warehouse_status_of
+from clickhouse_byoc.contract.warehouse_status import (
+    EncryptionStatus,
+    WarehouseStatus,
+    warehouse_status_of,
+)
 
 NOT_HEARD = "the controller has not seen the change yet"
 
@@ -98,7 +102,7 @@ def warehouse_view(document: ReadOnlyDocument) -> WarehouseView:
         problems=problems_in(status),
         keeper_data_lost=keeper.data_lost,
         recovery=status.recovery,
-        heard=is_observed(document),
+        heard=is_observed(document, status),
         keeper_change=keeper_change(conditions),
         members=keeper.ensemble,
     )
@@ -120,10 +124,9 @@ def advice_for(
     )
 
 
-def is_observed(document: ReadOnlyDocument) -> bool:
+def is_observed(document: ReadOnlyDocument, status: WarehouseStatus) -> bool:
     """Returns whether the controller has seen the latest spec."""
-    seen = warehouse_status_of(document).observed_generation
-    return seen >= int(document["metadata"].get("generation", 1))
+    return status.observed_generation >= int(document["metadata"].get("generation", 1))
 
 
 def keeper_change(conditions: tuple[ConditionStatus, ...]) -> str:

@@ -10,7 +10,7 @@ from clickhouse_byoc.server.api.access import plane_of
 from clickhouse_byoc.server.api.answers import identity as answers
 from clickhouse_byoc.server.api.answers.base import Raw
 from clickhouse_byoc.server.api.describing import JSON, describe
-from clickhouse_byoc.server.api.responses import json_response
+from clickhouse_byoc.server.api.responses import json_response, json_value
 
 PATH = "/health"
 NOT_READY = {"responses": {"503": {"description": "The database does not respond."}}}
@@ -20,7 +20,7 @@ router = APIRouter()
 @router.get(PATH)
 @describe("Check that the server responds", Raw(JSON, answers.ServerHealth), added=True)
 async def health() -> Response:
-    return json_response(vars(answers.ServerHealth(status="ok")))
+    return json_response(json_value(answers.ServerHealth(status="ok")))
 
 
 @router.get(f"{PATH}/ready")
@@ -33,6 +33,6 @@ def ready(request: Request) -> Response:
             session.execute(text("SELECT 1"))
     except SQLAlchemyError:
         return json_response(
-            vars(answers.ServerHealth(status="the database does not respond")), 503
+            json_value(answers.ServerHealth(status="the database does not respond")), 503
         )
-    return json_response(vars(answers.ServerHealth(status="ok")))
+    return json_response(json_value(answers.ServerHealth(status="ok")))

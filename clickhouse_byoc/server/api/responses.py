@@ -38,8 +38,7 @@ def failure(request: Request, error: ApiError) -> Response:
 def json_response(
     body: Any, status: int = 200, headers: Mapping[str, str] | None = None
 ) -> Response:
-    text = json.dumps(body, ensure_ascii=False, separators=(",", ":"))
-    return Response(text, status, dict(headers or {}), media_type="application/json")
+    return Response(encode(body), status, dict(headers or {}), media_type="application/json")
 
 
 def json_value(value: Any) -> Any:
@@ -70,4 +69,8 @@ def instant(moment: datetime) -> str:
 
 
 def json_text(answer: Answer) -> bytes:
-    return json.dumps(json_value(answer), ensure_ascii=False, separators=(",", ":")).encode()
+    return encode(json_value(answer))
+
+
+def encode(body: Any) -> bytes:
+    return json.dumps(body, ensure_ascii=False, separators=(",", ":")).encode()

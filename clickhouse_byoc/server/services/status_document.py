@@ -7,9 +7,9 @@ from collections.abc import Iterable
 from clickhouse_byoc.contract.limits import UNIT_GIB
 from clickhouse_byoc.contract.problems import problems_in
 from clickhouse_byoc.contract.service_status import ReplicaStatus, ServiceStatus
-from clickhouse_byoc.contract.warehouse_status import warehouse_status_of
+from clickhouse_byoc.contract.warehouse_status import WarehouseStatus, warehouse_status_of
 from clickhouse_byoc.operations.services.estimates import duration_of_new_replicas
-from clickhouse_byoc.operations.services.view import service_view
+from clickhouse_byoc.operations.services.view import shown_phase
 from clickhouse_byoc.server.api.answers import status as answers
 from clickhouse_byoc.server.clusters.clusters import KnownService
 from clickhouse_byoc.server.services.rendered_services import RenderedService
@@ -20,27 +20,29 @@ def status_document(
     service: KnownService, members: Iterable[RenderedService]
 ) -> answers.ServiceStatus:
     """`members` are the services of its warehouse that the caller may see."""
-    view, status = service_view(service.document), service.status
+    status, warehouse = service.status, warehouse_status_of(service.warehouse)
     duration = duration_of_new_replicas(service.spec, service.warehouse)
-    asleep, pending = view.condition("Asleep"), view.condition("UpToDate")
+    asleep, pending = status.condition("Asleep"), status.condition("UpToDate")
     return answers.ServiceStatus(
-        phase=view.phase,
+        phase=shown_phase(service.spec, status),
         since=status.since,
-        replicas=[replica_document(each) for each in view.replicas],
+        replicas=[replica_document(each) for each in status.replicas],
         last_change=last_change(status),
         new_replicas=duration_document(duration),
         last_start_seconds=status.last_start_seconds,
         awake_reason=asleep.reason if asleep and asleep.status == "False" else None,
         pending_update=pending.message if pending and pending.status == "False" else None,
-        problems=problem_documents(service),
-        warehouse=warehouse_document(service, members),
+        problems=problem_documents(status, warehouse),
+        warehouse=warehouse_document(service.warehouse_name, warehouse, members),
         last_seen_at=None if service.state.is_current else service.state.seen_at,
     )
 
 
-def problem_documents(service: KnownService) -> list[answers.ServiceProblem]:
+def problem_documents(
+    service: ServiceStatus, warehouse: WarehouseStatus
+) -> list[answers.ServiceProblem]:
     """Returns the service's problems, then its warehouse's. Start-up waits count as progress."""
-    statuses = (service.status, warehouse_status_of(service.warehouse))
+    statuses = (service, warehouse)
     found = (each for status in statuses for each in problems_in(status) if not each.starting)
     return [
         answers.ServiceProblem.from_record(each)
@@ -76,12 +78,12 @@ def last_change(status: ServiceStatus) -> answers.LastChange | None:
 
 
 def warehouse_document(
-    service: KnownService, members: Iterable[RenderedService]
+    name: str, status: WarehouseStatus, members: Iterable[RenderedService]
 ) -> answers.WarehouseSummary:
-    data = warehouse_status_of(service.warehouse).data
+    data = status.data
     ordered = sorted(members, key=lambda each: (not each.spec.is_primary, each.spec.shown_name))
     return answers.WarehouseSummary(
-        name=service.warehouse_name,
+        name=name,
         data_bytes=data.size.bytes if data else None,
         services=[answers.WarehouseService.from_record(each.answer) for each in ordered],
     )
