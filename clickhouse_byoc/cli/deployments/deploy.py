@@ -101,15 +101,14 @@ def refresh(
     from clickhouse_byoc.cli.stack import open_checked_stack
     from clickhouse_byoc.operations.deployments import lifecycle
     from clickhouse_byoc.operations.deployments.pending import settle_pending
-    from clickhouse_byoc.operations.deployments.protection import CLUSTERS
+    from clickhouse_byoc.operations.deployments.protection import CLUSTER_URNS
     from clickhouse_byoc.operations.deployments.runs import Options
 
     if not yes:
         require_terminal("byoc refresh")
     deployment = open_checked_stack(stack)
     terminal = Terminal(ask=not yes)
-    target = [f"**{type_}::**" for type_ in sorted(CLUSTERS)] if cluster else []
-    options = Options(parallel=parallel, target=target)
+    options = Options(parallel=parallel, target=CLUSTER_URNS if cluster else ())
     settle_pending(deployment, terminal)
     with failure_document(as_json):
         if not yes:

@@ -21,7 +21,9 @@ if TYPE_CHECKING:
 
 Resource = Mapping[str, Any]
 KEYS = frozenset(cloud.key_type for cloud in CLOUDS)
-CLUSTERS = frozenset(cloud.cluster_type for cloud in CLOUDS)
+CLUSTERS = frozenset(cloud.cluster_type for cloud in CLOUDS if cloud.cluster_type)
+CLUSTER_URNS = tuple(f"**{type_}::**" for type_ in sorted(CLUSTERS))
+"""The patterns with which the engine targets only a stack's cluster."""
 
 
 def protected_keys(resources: Iterable[Resource]) -> frozenset[str]:
