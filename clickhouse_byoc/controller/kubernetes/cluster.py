@@ -9,21 +9,11 @@ from clickhouse_byoc.collector.manifests import collector_selector
 from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.model import Deployment, Service, Warehouse
-from clickhouse_byoc.contract.names import (
-    FACTS,
-    FINALIZER,
-    SYSTEM_NAMESPACE,
-    WAREHOUSE_LABEL,
-)
+from clickhouse_byoc.contract.names import FACTS, FINALIZER, SYSTEM_NAMESPACE, WAREHOUSE_LABEL
 from clickhouse_byoc.contract.objects import deployment_from, service_from, warehouse_from
 from clickhouse_byoc.contract.server_cloud import ServerCloud
 from clickhouse_byoc.contract.warehouse_spec import Retention
-from clickhouse_byoc.controller.cluster import (
-    Key,
-    Login,
-    ReplicaObservation,
-    WarehouseObservation,
-)
+from clickhouse_byoc.controller.cluster import Key, Login, ReplicaObservation, WarehouseObservation
 from clickhouse_byoc.controller.kubernetes import database_catalog
 from clickhouse_byoc.controller.kubernetes.awaited_nodes import AwaitedNodes
 from clickhouse_byoc.controller.kubernetes.client import (

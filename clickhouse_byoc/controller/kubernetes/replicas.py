@@ -11,14 +11,9 @@ from clickhouse_byoc.contract.names import (
     SERVING_LABEL,
     WAREHOUSE_LABEL,
 )
-from clickhouse_byoc.controller.cluster import (
-    Peer,
-)
+from clickhouse_byoc.controller.cluster import Peer
 from clickhouse_byoc.controller.kubernetes.backups import ensure_role_secrets
-from clickhouse_byoc.controller.kubernetes.client import (
-    KubeClient,
-    KubeNotFoundError,
-)
+from clickhouse_byoc.controller.kubernetes.client import KubeClient, KubeNotFoundError
 from clickhouse_byoc.controller.kubernetes.replica_documents import pod_phase
 from clickhouse_byoc.scaling.replicas import PodPhase
 from clickhouse_byoc.scaling.seeds import SeedRecord
