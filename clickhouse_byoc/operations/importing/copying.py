@@ -98,7 +98,10 @@ class Copier:
             for _ in range(MAX_ASSEMBLIES):
                 if not (separate := pieces(parts, self.batch_bytes)):
                     break
-                staging = self.join_pieces(partition, parts, separate)
+                copied = self.copy_pieces(partition, parts, separate)
+                staging = self.join_pieces(partition, parts, separate) if copied else ""
+                if copied and not staging:
+                    break
                 earlier, parts = parts, self.transfer.source_parts([partition]).get(partition, [])
                 if staging and all(is_unchanged(each, earlier, parts) for each in separate):
                     return staging
@@ -107,14 +110,17 @@ class Copier:
         self.insert_rest(staging, theirs, [], 0)
         return staging
 
-    def join_pieces(self, partition: str, parts: list[Part], separate: list[Part]) -> str:
-        """Returns the staging table, or "" if the source merged a part before it was read, or if
-        the pieces cannot be joined whole."""
+    def copy_pieces(self, partition: str, parts: list[Part], separate: list[Part]) -> bool:
+        """Returns False if the source merged a part before it was read."""
         done = 0
         for part in separate:
             if not self.copy_piece(partition, parts, part, done):
-                return ""
+                return False
             done += part.rows
+        return True
+
+    def join_pieces(self, partition: str, parts: list[Part], separate: list[Part]) -> str:
+        """Returns the staging table, or "" if the pieces cannot be joined whole."""
         staging = self.workspace.create_staging(self.transfer.target)
         names = [self.piece_name(partition, part, parts) for part in separate]
         for name in names:
@@ -124,7 +130,7 @@ class Copier:
         if self.workspace.have_equal_parts(names):
             self.workspace.drop([staging])
             return ""
-        self.insert_rest(staging, {partition: parts}, separate, done)
+        self.insert_rest(staging, {partition: parts}, separate, count_rows(separate))
         return staging
 
     def copy_piece(self, partition: str, parts: list[Part], part: Part, done: int) -> bool:

@@ -223,11 +223,13 @@ def test_equal_parts_of_a_large_partition_all_arrive(site: Site) -> None:
 
     same_rows = "INSERT INTO t SELECT 0, cityHash64(number) FROM numbers(10000)"
     site.fill("equal", EVENTS, "SYSTEM STOP MERGES t", *[same_rows] * 3)
-    result = site.run("equal", after=stop_cleanup, batch_bytes=10_000)
+    sent: list[str] = []
+    result = site.run("equal", before=sent.append, after=stop_cleanup, batch_bytes=10_000)
     for replica in site.replicas:
         replica.query("SYSTEM START CLEANUP")
     assert verdicts(result) == {}
     assert site.query("SELECT count() FROM equal.t") == "30000"
+    assert len([each for each in sent if "HAVING uniqExact(table)" in each]) == 1
     assert work_tables(site) == []
 
 
