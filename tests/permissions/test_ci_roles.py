@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import Any
 
 import pytest
@@ -247,3 +248,9 @@ def test_names_documents_and_ceiling_keep_to_iams_limits(pipelines: Pipelines) -
         assert size(trust_of(role, pipelines, longest)) <= 2048
     assert size(ci_boundary(longest, pipelines)) <= MAX_MANAGED_POLICY_CHARS
     assert all(ceiling.reason.endswith(".") for ceiling in ceilings(pipelines))
+
+
+def test_a_repository_with_ids_is_not_trusted_by_its_name_alone() -> None:
+    trust = str(trust_of(CiRole.APPLY, replace(GITHUB, ids=(12, 345)), SCOPE))
+    assert "repo:acme@12/clickhouse@345:" in trust
+    assert "repo:acme/clickhouse" not in trust

@@ -276,3 +276,11 @@ def test_the_servers_of_a_separate_warehouse_may_assume_what_the_shared_role_may
         if warehouse_suffix("sales") in str(trust_policy(role, scope, OPERATOR))
     }
     assert admitted == {SERVER_ROLE}
+
+
+def test_a_role_for_other_pods_trusts_only_their_role() -> None:
+    """A list with one entry would mean the same, but would be a change of existing roles."""
+    role = replace(BY_SUFFIX["tde-delegate"], taken_on_by=RoleOfPods(suffix="controller"))
+    scope = replace(SCOPE, separate_warehouses=("sales",))
+    [statement] = trust_policy(role, scope, OPERATOR)["Statement"]
+    assert statement["Condition"]["ArnEquals"]["aws:PrincipalArn"] == scope.role_arn("controller")

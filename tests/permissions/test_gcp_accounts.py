@@ -16,7 +16,11 @@ from clickhouse_byoc.permissions.gcp.deployment import (
     needed_accounts,
 )
 from clickhouse_byoc.permissions.gcp.names import MAX_ACCOUNT_ID_LENGTH, MAX_NAME_LENGTH, Scope
-from clickhouse_byoc.permissions.gcp.onboarding.gcloud import gcloud, revoke_others
+from clickhouse_byoc.permissions.gcp.onboarding.gcloud import (
+    gcloud,
+    revoke_former_roles,
+    revoke_others,
+)
 from clickhouse_byoc.permissions.gcp.onboarding.plan import (
     AccessAccount,
     AccessRole,
@@ -94,6 +98,7 @@ def test_conditions_name_the_roles_and_the_buckets() -> None:
 def test_reading_needs_no_condition_and_changes_nothing() -> None:
     reading = {row.permission for row in READING_ROWS}
     assert {"container.clusters.get", "storage.buckets.getIamPolicy"} <= reading
+    assert "container.clusters.connect" in reading
     assert not reading & {"container.clusters.create", "storage.objects.list"}
     assert {row.limit for row in READING_ROWS} == {Limit.NONE}
 
@@ -106,7 +111,9 @@ def account_with_two_roles() -> AccessAccount:
 
 
 def test_terraform_has_conditions_only_where_there_are_some() -> None:
-    resources = terraform((account_with_two_roles(),), SCOPE)["resource"]
+    template = terraform((account_with_two_roles(),), SCOPE)
+    assert "output" not in template, "it would name the identity provider of pipelines"
+    resources = template["resource"]
     members = resources["google_project_iam_member"]
     assert "condition" not in members["free"]
     assert members["limited"]["condition"]["expression"] == "a.hasOnly(['b', 'c'])"
@@ -181,3 +188,23 @@ def test_terraform_describes_only_the_account_that_has_a_description() -> None:
 def test_gcloud_names_the_grants_that_it_does_not_revoke() -> None:
     assert revoke_others("acme.*", ["a b", "c d"], "project")[3] == "a b\nc d"
     assert revoke_others("acme.*", [], "project")[3] == "none"
+
+
+def test_only_the_account_that_provisions_carries_the_external_id() -> None:
+    def descriptions(wanted: OnboardingOptions) -> list[list[str]]:
+        commands = gcloud(access_accounts(wanted), SCOPE)["commands"]
+        update = "apply iam service-accounts update "
+        return [shlex.split(line)[4:] for line in commands if line.startswith(update)]
+
+    assert descriptions(WANTED) == []
+    assert descriptions(replace(WANTED, external_id="agreed")) == [
+        [SCOPE.email("acme-provision"), "--description=byoc-external-id=agreed"]
+    ]
+
+
+def test_gcloud_keeps_a_grant_only_with_its_present_condition() -> None:
+    revoke = revoke_former_roles((account_with_two_roles(),), SCOPE)
+    free, limited = revoke[3].splitlines()
+    member = f"serviceAccount:{SCOPE.email('acme-read')}"
+    assert free == f"projects/acme-clickhouse/roles/free {member}"
+    assert limited == f"projects/acme-clickhouse/roles/limited {member} a.hasOnly(['b', 'c'])"

@@ -33,7 +33,7 @@ from clickhouse_byoc.permissions.aws.onboarding.terraform import label, terrafor
 from clickhouse_byoc.permissions.aws.operator.boundary import operator_boundary
 from clickhouse_byoc.permissions.aws.rows import Grant, grants
 from clickhouse_byoc.permissions.aws.trust import Operator, node_trust
-from clickhouse_byoc.permissions.counts import Count
+from clickhouse_byoc.permissions.counts import Count, count_phases
 from tests.permissions.evaluator import allows
 
 SCOPE = Scope(
@@ -234,3 +234,12 @@ def test_statements_are_counted_where_a_condition_could_be() -> None:
 
 def test_only_the_operators_roles_are_counted() -> None:
     assert [each.whose for each in counts(PLAN)] == [*OF_OPERATOR, "all phases"]
+
+
+def test_counts_leave_out_phases_without_roles_and_count_each_action_once() -> None:
+    reading, writing = (("a/read", "b/*"), False), (("a/read", "a/write"), True)
+    assert count_phases({"provision": [reading, writing], "operate": [], "read": [reading]}) == [
+        Count(whose="provision", actions=3, wildcard_actions=1, statements=2, conditioned=1),
+        Count(whose="read", actions=2, wildcard_actions=1, statements=1, conditioned=0),
+        Count(whose="all phases", actions=3, wildcard_actions=1, statements=3, conditioned=1),
+    ]

@@ -268,3 +268,13 @@ def test_everything_that_is_wrong_in_the_settings_comes_at_once(tmp_path: Path) 
         "exemptions[0].until: 'soon' is not a date",
     ):  # fmt: skip
         assert part in text
+
+
+def test_a_rule_translates_only_the_properties_of_the_types_that_need_it() -> None:
+    rule = replace(
+        RULE,
+        check=lambda props: iter(props),
+        translations={"native": lambda props: {"translated": True}},
+    )
+    assert list(rule.run({"given": True}, {}, "native")) == ["translated"]
+    assert list(rule.run({"given": True}, {}, "classic")) == ["given"]
