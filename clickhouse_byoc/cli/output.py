@@ -15,8 +15,7 @@ from datetime import UTC, datetime, timedelta
 from enum import Enum
 from typing import Any
 
-from clickhouse_byoc.contract.documents import UNKNOWN
-from clickhouse_byoc.contract.schemas.records import camel_case
+from clickhouse_byoc.contract.documents import UNKNOWN, camel_case
 
 PIPE_WIDTH = 10_000
 COLOURS: Mapping[str, str] = {

@@ -13,7 +13,7 @@ from functools import cache
 from types import NoneType, UnionType
 from typing import Annotated, Any, TypeVar, get_args, get_origin
 
-from clickhouse_byoc.contract.documents import Document, ReadOnlyDocument
+from clickhouse_byoc.contract.documents import Document, ReadOnlyDocument, camel_case
 from clickhouse_byoc.contract.schemas.fields import INLINE, OPTIONS, Field, Options
 from clickhouse_byoc.contract.schemas.parts import Schema, values_of
 from clickhouse_byoc.contract.timestamps import format_timestamp, parse_timestamp
@@ -63,11 +63,6 @@ def attributes_of(kind: Any) -> tuple[Attribute, ...]:
         )
         found.append(attribute)
     return tuple(found)
-
-
-def camel_case(name: str) -> str:
-    first, *rest = name.split("_")
-    return first + "".join(word.capitalize() for word in rest)
 
 
 def item_type(kind: Any) -> Any:
