@@ -31,9 +31,10 @@ class CloudTraits:
     name: str
     """The name is also the prefix of the cloud's resource types."""
     region_pattern: str
-    key_type: str
-    cluster_type: str
-    bucket_type: str
+    key_type: str | None
+    cluster_type: str | None
+    bucket_type: str | None
+    """These three are None if the deployment does not create such a resource."""
     expiries: Callable[[str, Mapping[str, Any]], Iterator[Expiry]]
     """Finds the expiry rules in a resource of the state, given its type and inputs."""
     version_suffix: str = ""

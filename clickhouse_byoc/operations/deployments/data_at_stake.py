@@ -12,7 +12,7 @@ from clickhouse_byoc.operations.cloud_traits import Expiry
 from clickhouse_byoc.operations.clouds import CLOUDS
 from clickhouse_byoc.operations.deployments.last_backups import LastBackup
 
-BUCKETS = frozenset(cloud.bucket_type for cloud in CLOUDS)
+BUCKETS = frozenset(cloud.bucket_type for cloud in CLOUDS if cloud.bucket_type)
 ALWAYS_EMPTIED = frozenset(cloud.bucket_type for cloud in CLOUDS if cloud.deletes_full_buckets)
 PHRASE = "delete data"
 ONLY_BACKUPS = (

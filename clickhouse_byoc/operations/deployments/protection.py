@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from clickhouse_byoc.operations.deployments.deployment import Deployment
 
 Resource = Mapping[str, Any]
-KEYS = frozenset(cloud.key_type for cloud in CLOUDS)
+KEYS = frozenset(cloud.key_type for cloud in CLOUDS if cloud.key_type)
 CLUSTERS = frozenset(cloud.cluster_type for cloud in CLOUDS if cloud.cluster_type)
 CLUSTER_URNS = tuple(f"**{type_}::**" for type_ in sorted(CLUSTERS))
 """The patterns with which the engine targets only a stack's cluster."""

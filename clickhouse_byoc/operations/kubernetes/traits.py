@@ -34,9 +34,9 @@ def limits(cluster: Cluster) -> list[str]:
 TRAITS = CloudTraits(
     name="kubernetes",
     region_pattern="(?!)",  # matches no region
-    key_type="",
-    cluster_type="",
-    bucket_type="",
+    key_type=None,
+    cluster_type=None,
+    bucket_type=None,
     expiries=lambda type_, inputs: iter(()),
     audit_log=audit_log,
     open_bucket=open_bucket,
