@@ -200,6 +200,17 @@ def test_a_wrong_configuration_does_not_keep_a_lost_replica_away(lake: Stage, fa
     assert len(lake.serving("main")) == 2
 
 
+def test_a_new_replica_that_had_clients_and_lost_its_node_is_named_at_once(lake: Stage) -> None:
+    lake.edit("main", memory=LARGE)
+    lake.run(lambda: len(lake.serving("main")) == 4)
+    strand(lake, "r00002")
+    settle(lake)
+    assert "`byoc replica discard r00002`" in lake.condition("main", "ReplicasHealthy")["message"]
+    ask_to_discard(lake, "r00002")
+    lake.run_until_running("main")
+    assert lake.serving("main") == lake.databases.registered == {"r00003", "r00004"}
+
+
 def test_a_drained_replica_without_a_node_names_the_command_too(lake: Stage) -> None:
     strand(lake, "r00000")
     lake.edit("main", memory=LARGE)

@@ -70,8 +70,10 @@ def replicas_health(
 
 
 def blocks_removal(replica: ReplicaSeen) -> bool:
-    """A drained replica has to run once more, to prove that the others have its data."""
-    return replica.draining and (replica.trouble is not None or has_no_node(replica))
+    """A replica that has had clients has to run once more, to prove that the others have its data.
+    That includes a new one that failed soon after it was admitted."""
+    had_clients = replica.draining or (replica.staying and replica.admitted_at is not None)
+    return had_clients and (replica.trouble is not None or has_no_node(replica))
 
 
 def has_no_node(replica: ReplicaSeen) -> bool:
