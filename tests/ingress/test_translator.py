@@ -9,6 +9,7 @@ import zlib
 from functools import partial
 from tempfile import TemporaryDirectory
 
+import httpx
 import lz4.frame
 import pytest
 import zstandard
@@ -16,8 +17,11 @@ import zstandard
 from clickhouse_byoc.contract.ingress import IngressFiles
 from clickhouse_byoc.ingress.translator import native_connections
 from clickhouse_byoc.ingress.translator import native_protocol as protocol
+from clickhouse_byoc.ingress.translator.attaching import detached_versions
+from clickhouse_byoc.ingress.translator.client import EXCEPTION_CODE, Client, StatementError
 from clickhouse_byoc.ingress.translator.compression import decompress
 from clickhouse_byoc.ingress.translator.server import Translator
+from clickhouse_byoc.ingress.translator.syncing import Table
 
 TEXT = b"DROP TABLE t" + b" " * 5000
 ROOM = 8 << 20
@@ -77,3 +81,21 @@ def test_nothing_is_logged_if_a_native_client_closes_while_the_translator_stops(
         asyncio.run(connect_and_close(f"{folder}/native"))
     gc.collect()
     assert [each.message for each in caplog.records if each.levelname == "ERROR"] == []
+
+
+def test_only_a_missing_grant_lets_an_attach_skip_the_comparison_of_detached_data():
+    def read(code: str) -> object:
+        def fail(request: httpx.Request) -> httpx.Response:
+            if not code:
+                raise httpx.ConnectError("refused")
+            body = httpx.ByteStream(f"Code: {code}. DB::Exception: the reason".encode())
+            return httpx.Response(500, headers={EXCEPTION_CODE: code}, stream=body)
+
+        client = Client(transport=httpx.MockTransport(fail), address="a", headers=[], parameters=[])
+        return asyncio.run(detached_versions(client, "b", [Table(database="d", name="t")]))
+
+    assert read("497") == {}
+    for code, cause in (("241", "the reason"), ("", "The connection to the replica at b failed")):
+        with pytest.raises(StatementError) as raised:
+            read(code)
+        assert f"Repeat the statement. The cause is: {cause}" in raised.value.answer.text

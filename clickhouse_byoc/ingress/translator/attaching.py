@@ -10,11 +10,16 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 
 from clickhouse_byoc.ingress.directory import Directory, Replica
-from clickhouse_byoc.ingress.translator.client import Client, refusal
+from clickhouse_byoc.ingress.translator.client import ACCESS_DENIED, Client, refusal
 from clickhouse_byoc.ingress.translator.syncing import Table, writers
+from clickhouse_byoc.sql.refusals import NETWORK_ERROR
 from clickhouse_byoc.warehouses.server.statements import literal
 
 NO_SUCH_DATA_PART = "232"
+NOT_COMPARED = (
+    "The detached data of the replicas could not be compared, so the partition may not be"
+    " attached. Repeat the statement. The cause is: "
+)
 DETACHED = """
 SELECT partition_id, max(greatest(max_block_number, toInt64OrZero(splitByChar('_', name)[5])))
 FROM system.detached_parts
@@ -49,13 +54,17 @@ async def check_attached(
 
 
 async def detached_versions(client: Client, address: str, tables: Sequence[Table]) -> Versions:
-    """Omits tables whose detached parts the user may not see."""
+    """Omits tables whose detached parts the user may not see. Raises StatementError on any other
+    error, because the checks would pass without the answer."""
     found = {}
     for table in tables:
         query = DETACHED.format(literal(table.database), literal(table.name))
-        if (answer := await client.ask(address, query, {})).ok:
+        answer = await client.ask(address, query, {})
+        if answer.ok:
             for partition, version in map(str.split, answer.text.splitlines()):
                 found[table, partition] = int(version)
+        elif answer.code != ACCESS_DENIED:
+            raise refusal(answer.code or NETWORK_ERROR, NOT_COMPARED + answer.reason, answer.status)
     return found
 
 
