@@ -18,10 +18,10 @@ HEADER = """\
 
 
 def main() -> int:
-    names = ", ".join([*CHANGES, *FAULTS])
+    known = ", ".join([*CHANGES, *FAULTS])
     parser = argparse.ArgumentParser(prog="python -m tests.outages", description=__doc__)
     add = parser.add_argument
-    add("incidents", nargs="*", help=f"instead of generated ones; join these with +: {names}")
+    add("incidents", nargs="*", help=f"instead of generated ones; join these with +: {known}")
     add("--seed", type=int, default=1, help="of the first incident; the next ones count up")
     add("--minutes", type=float, default=0, help="no further incident begins after this time")
     add("--lasts", type=float, default=60, metavar="SECONDS", help="how long each fault lasts")
@@ -29,14 +29,16 @@ def main() -> int:
     given = parser.parse_args()
     named = [each.split("+") for each in given.incidents]
     if unknown := set().union(*named) - {*CHANGES, *FAULTS}:
-        parser.error(f"unknown: {', '.join(sorted(unknown))}. Use {names}.")
+        parser.error(f"unknown: {', '.join(sorted(unknown))}. Use {known}.")
     stack = Checkout(folder=PROJECT, env=shell_env())
     if given.zone_safe:
         edit_service(stack, PRIMARY, replicas=3, zoneSafeInserts=True)
     deadline_s = time.monotonic() + given.minutes * 60
     print(HEADER)
-    for incident in named or map(incident_of, itertools.count(given.seed)):
-        outcome = Incident(stack=stack, names=incident, lasts_s=given.lasts).play()
+    for names in named or map(incident_of, itertools.count(given.seed)):
+        incident = Incident(stack=stack, names=names, lasts_s=given.lasts)
+        incident.wait_for_alerts_to_end()
+        outcome = incident.play()
         print(outcome, *outcome.problems[:5], sep="\n", flush=True)
         if outcome.problems:
             return 1

@@ -120,6 +120,10 @@ class Incident:
     names: Sequence[str]
     lasts_s: float
 
+    def wait_for_alerts_to_end(self) -> None:
+        """An alert that is left from the last incident would not count for this one."""
+        comes_true(lambda: not self.critical_alerts(), within_s=120)
+
     def play(self) -> Outcome:
         settle(self.stack, PRIMARY, "reports", within_s=PATIENCE_S)
         warehouse = warehouse_in(self.stack)
