@@ -211,6 +211,17 @@ def test_a_new_replica_that_had_clients_and_lost_its_node_is_named_at_once(lake:
     assert lake.serving("main") == lake.databases.registered == {"r00003", "r00004"}
 
 
+@pytest.mark.parametrize("had_clients", [False, True])
+def test_a_new_replica_with_a_full_volume_names_the_command(lake: Stage, had_clients: bool) -> None:
+    lake.edit("main", memory=LARGE)
+    lake.run(lambda: len(lake.serving("main") if had_clients else lake.sets("main")) == 4)
+    lake.databases.probes = {"r00002": {"volume_full": True}}
+    settle(lake)
+    assert "r00002" not in lake.serving("main")
+    message = lake.condition("main", "ReplicasHealthy")["message"]
+    assert "r00002 has a full volume; enlarge it with `byoc warehouse volume" in message
+
+
 def test_a_drained_replica_without_a_node_names_the_command_too(lake: Stage) -> None:
     strand(lake, "r00000")
     lake.edit("main", memory=LARGE)

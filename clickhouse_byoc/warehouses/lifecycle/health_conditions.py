@@ -55,7 +55,7 @@ def replicas_health(
             f" backup with `byoc backup restore NEW_NAME --warehouse {service.warehouse}`"
         )
         return Condition(type="ReplicasHealthy", holds=False, reason="VolumesLost", message=message)
-    expected = [r for r in seen.replicas if (r.staying and not r.fresh) or blocks_removal(r)]
+    expected = [r for r in seen.replicas if should_serve(r) or blocks_removal(r)]
     if phase is Phase.WAKING:  # it is normal to wait for a node and to catch up
         expected = [r for r in expected if r.trouble or r.lost_volume]
     causes = {
@@ -69,11 +69,15 @@ def replicas_health(
     return Condition(type="ReplicasHealthy", holds=False, reason=reason, message=listed(problems))
 
 
+def should_serve(replica: ReplicaSeen) -> bool:
+    """A new replica counts once it has had clients, also if it then failed, because it may have
+    rows that no other has. Before that, only a full volume needs the user."""
+    return replica.staying and (replica.admitted_at is not None or has_full_volume(replica))
+
+
 def blocks_removal(replica: ReplicaSeen) -> bool:
-    """A replica that has had clients has to run once more, to prove that the others have its data.
-    That includes a new one that failed soon after it was admitted."""
-    had_clients = replica.draining or (replica.staying and replica.admitted_at is not None)
-    return had_clients and (replica.trouble is not None or has_no_node(replica))
+    """A drained replica has to run once more, to prove that the others have its data."""
+    return replica.draining and (replica.trouble is not None or has_no_node(replica))
 
 
 def has_no_node(replica: ReplicaSeen) -> bool:
@@ -89,11 +93,14 @@ def are_volumes_lost(seen: ObservedReplicas) -> bool:
     return seen.needs_source and had_some and not (intact or seen.warehouse_serves)
 
 
+def has_full_volume(replica: ReplicaSeen) -> bool:
+    return replica.probe.volume_full if replica.probe else replica.trouble is Trouble.VOLUME_FULL
+
+
 def full_volume(
     service: Service, warehouse: Warehouse | None, seen: ObservedReplicas, replica: ReplicaSeen
 ) -> str:
-    is_full = replica.probe.volume_full if replica.probe else replica.trouble is Trouble.VOLUME_FULL
-    if warehouse is None or not is_full:
+    if warehouse is None or not has_full_volume(replica):
         return ""
     if replica.request != seen.wanted.request:
         return "has a full volume, and is being replaced"
