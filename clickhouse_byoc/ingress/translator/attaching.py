@@ -17,8 +17,8 @@ from clickhouse_byoc.warehouses.server.statements import literal
 
 NO_SUCH_DATA_PART = "232"
 NOT_COMPARED = (
-    "The detached data of the replicas could not be compared, so the partition may not be"
-    " attached. Repeat the statement. The cause is: "
+    "The detached data of the replicas could not be compared, so the partition may still be"
+    " detached. Repeat the statement. The cause is: "
 )
 DETACHED = """
 SELECT partition_id, max(greatest(max_block_number, toInt64OrZero(splitByChar('_', name)[5])))
