@@ -15,9 +15,14 @@ import pytest
 import zstandard
 
 from clickhouse_byoc.contract.ingress import IngressFiles
+from clickhouse_byoc.ingress.directory import Replica
 from clickhouse_byoc.ingress.translator import native_connections
 from clickhouse_byoc.ingress.translator import native_protocol as protocol
-from clickhouse_byoc.ingress.translator.attaching import detached_versions
+from clickhouse_byoc.ingress.translator.attaching import (
+    check_attached,
+    check_current,
+    detached_versions,
+)
 from clickhouse_byoc.ingress.translator.client import EXCEPTION_CODE, Client, StatementError
 from clickhouse_byoc.ingress.translator.compression import decompress
 from clickhouse_byoc.ingress.translator.server import Translator
@@ -99,3 +104,18 @@ def test_only_a_missing_grant_lets_an_attach_skip_the_comparison_of_detached_dat
         with pytest.raises(StatementError) as raised:
             read(code)
         assert f"Repeat the statement. The cause is: {cause}" in raised.value.answer.text
+
+
+def test_an_attach_names_the_replica_whose_detached_data_the_clients_replica_lacks():
+    other = Replica(name="w-s-k3x", address="b", client_service="w-s", warehouse="w", serving=True)
+    june, july = ((Table(database="d", name="t"), month) for month in ("6", "7"))
+    others = [(other, {june: 5, july: 2})]
+    check_current({june: 5}, others)
+    check_attached({june: 5}, {}, others)
+    with pytest.raises(StatementError) as outdated:
+        check_current({june: 4}, others)
+    assert "(partition IDs 6)" in outdated.value.answer.text
+    with pytest.raises(StatementError) as missing:
+        check_attached({june: 5}, {june: 5}, others)
+    assert "(partition IDs 7)" in missing.value.answer.text
+    assert "`byoc sql s --replica k3x`" in missing.value.answer.text

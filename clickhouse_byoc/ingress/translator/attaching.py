@@ -28,29 +28,32 @@ GROUP BY partition_id
 """
 Versions = Mapping[tuple[Table, str], int]
 """Maps each detached partition to the block number of its last insert or mutation."""
+Holders = Sequence[tuple[Replica, Versions]]
+"""The detached data of each other replica that takes writes."""
 
 
-async def check_current(
-    client: Client, directory: Directory, tables: Sequence[Table], own: Versions
-) -> None:
-    """Raises StatementError before the statement if another replica has newer detached data."""
-    for other in writers(client, directory) if own else ():
-        theirs = await detached_versions(client, other.address, tables)
+def check_current(own: Versions, others: Holders) -> None:
+    """Raises StatementError if another replica has newer detached data."""
+    for other, theirs in others:
         if newer := {key[1] for key, version in own.items() if theirs.get(key, -1) > version}:
             raise refusal(NO_SUCH_DATA_PART, explain(other, newer))
 
 
-async def check_attached(
-    client: Client, directory: Directory, tables: Sequence[Table], before: Versions
-) -> None:
-    """Runs after the statement, and raises StatementError if it attached nothing while another
-    replica has other detached partitions. `before` is what the client's replica had detached."""
-    if before != await detached_versions(client, client.address, tables):
+def check_attached(before: Versions, after: Versions, others: Holders) -> None:
+    """Raises StatementError if the statement attached nothing on the client's replica, while
+    another replica has other detached partitions."""
+    if before != after:
         return
-    for other in writers(client, directory):
-        theirs = await detached_versions(client, other.address, tables)
+    for other, theirs in others:
         if elsewhere := {key[1] for key in theirs if key not in before}:
             raise refusal(NO_SUCH_DATA_PART, explain(other, elsewhere))
+
+
+async def find_holders(client: Client, directory: Directory, tables: Sequence[Table]) -> Holders:
+    return [
+        (other, await detached_versions(client, other.address, tables))
+        for other in writers(client, directory)
+    ]
 
 
 async def detached_versions(client: Client, address: str, tables: Sequence[Table]) -> Versions:

@@ -10,6 +10,7 @@ from clickhouse_byoc.ingress.translator.attaching import (
     check_attached,
     check_current,
     detached_versions,
+    find_holders,
 )
 from clickhouse_byoc.ingress.translator.client import (
     ACCESS_DENIED,
@@ -149,10 +150,12 @@ async def change_table(client: Client, directory: Directory, typed: Statement) -
 async def attach(client: Client, directory: Directory, statement: Statement) -> Answer:
     tables = await find_sources(client, statement)
     before = await detached_versions(client, client.address, tables)
-    await check_current(client, directory, tables, before)
+    others = await find_holders(client, directory, tables)
+    check_current(before, others)
     answer = await run_until_accepted(client, Form(statement.text))
     if answer.ok:
-        await check_attached(client, directory, tables, before)
+        after = await detached_versions(client, client.address, tables)
+        check_attached(before, after, others)
     return answer
 
 
