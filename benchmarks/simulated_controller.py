@@ -14,9 +14,10 @@ from dataclasses import dataclass, replace
 from datetime import timedelta
 
 import httpx
-from lightkube import Client, KubeConfig
+from lightkube import Client
 from prometheus_client import CollectorRegistry
 
+from clickhouse_byoc.common.kubeconfig.lightkube_clients import client_of_pod
 from clickhouse_byoc.common.logs import configure_logs
 from clickhouse_byoc.contract.model import Warehouse
 from clickhouse_byoc.contract.names import NAMESPACE
@@ -102,7 +103,7 @@ class FakeDefinitions(KeeperDefinitions):
 def main() -> None:
     configure_logs(level="WARNING")
     query_s, registry = float(os.environ.get(QUERY_S, "0")), CollectorRegistry()
-    kube = CachedKube(Client(KubeConfig.from_env(), http2=False), scopes(NAMESPACE), now)
+    kube = CachedKube(client_of_pod(), scopes(NAMESPACE), now)
     world = build_world(kube, registry, cloud_of_pod())
     assert world.recovery is not None
     world = replace(

@@ -11,12 +11,12 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 from datetime import UTC, datetime
 
-from lightkube import Client, KubeConfig
 from prometheus_client import CollectorRegistry
 
 from clickhouse_byoc.clouds.cloud import DEFAULT, VARIABLE, Cloud, find_cloud
 from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.common.health_server import serve
+from clickhouse_byoc.common.kubeconfig.lightkube_clients import client_of_pod
 from clickhouse_byoc.common.logs import configure_logs
 from clickhouse_byoc.common.prometheus import Prometheus
 from clickhouse_byoc.contract.names import NAMESPACE
@@ -77,8 +77,7 @@ def main() -> None:
     configure_logs(level=args.log_level)
     cloud = find_cloud(args.cloud)
     registry = CollectorRegistry()
-    client = Client(config=KubeConfig.from_env(), http2=False)
-    kube = CachedKube(client, scopes(args.namespace), now)
+    kube = CachedKube(client_of_pod(), scopes(args.namespace), now)
     world = build_world(kube, registry, cloud, tailnet=args.tailnet)
     controller = build_controller(kube, world, HttpSql(), registry, args)
     serve(args.address, (args.health_port, args.metrics_port), registry, controller.problem)

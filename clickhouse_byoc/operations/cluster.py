@@ -15,6 +15,7 @@ from urllib.parse import quote
 
 import httpx
 
+from clickhouse_byoc.common.kubeconfig.lightkube_clients import lightkube_client
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.names import GROUP, VERSION
 from clickhouse_byoc.errors import (
@@ -27,7 +28,7 @@ from clickhouse_byoc.errors import (
     OperationError,
     UnreachableError,
 )
-from clickhouse_byoc.operations.kube_client import Connection, connection_of, lightkube_client
+from clickhouse_byoc.operations.kube_client import Connection, connection_of
 
 if TYPE_CHECKING:
     from lightkube import Client
@@ -130,7 +131,12 @@ class Cluster:
     @cached_property
     def client(self) -> Client:
         """Returns a client for programs that need lightkube's typed objects."""
-        return lightkube_client(self.connection, MANAGER, self._headers.multi_items())
+        return lightkube_client(
+            self.connection.access,
+            headers=self._headers.multi_items(),
+            field_manager=MANAGER,
+            dry_run=self.connection.dry_run,
+        )
 
     @property
     def server(self) -> str:

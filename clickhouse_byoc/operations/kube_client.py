@@ -6,17 +6,16 @@ Operations exchange plain documents, so they do without lightkube, which is slow
 from __future__ import annotations
 
 import os
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
 from dataclasses import dataclass
-from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 import httpx
 
 from clickhouse_byoc.common.kubeconfig.access import ApiAccess
-from clickhouse_byoc.common.kubeconfig.context import Context, current_context
-from clickhouse_byoc.common.kubeconfig.files import with_absolute_paths
-from clickhouse_byoc.common.kubeconfig.transport import TIMEOUT, ApiTransport, http_client
+from clickhouse_byoc.common.kubeconfig.context import Context
+from clickhouse_byoc.common.kubeconfig.lightkube_clients import context_of
+from clickhouse_byoc.common.kubeconfig.transport import TIMEOUT, http_client
 
 if TYPE_CHECKING:
     from lightkube import Client
@@ -44,34 +43,4 @@ def connection_to(context: Context, environment: Mapping[str, str] | None = None
 
 def connection_of(client: Client) -> Connection:
     """Uses the client's kubeconfig and namespace, but none of its other options."""
-    config: Any = client.config
-    cluster = {"server": config.cluster.server, **config.cluster.to_dict()}
-    document = kubeconfig(cluster, config.user.to_dict() if config.user else {}, client.namespace)
-    if config.fname:
-        document = with_absolute_paths(document, Path(config.fname).absolute().parent)
-    return connection_to(current_context(document))
-
-
-def lightkube_client(
-    connection: Connection, field_manager: str, headers: Sequence[tuple[str, str]]
-) -> Client:
-    """lightkube gets only the address. TLS, proxy and credentials are in the transport."""
-    from lightkube import Client, KubeConfig
-
-    context = connection.context
-    return Client(
-        config=KubeConfig.from_dict(kubeconfig({"server": context.server}, {}, context.namespace)),
-        field_manager=field_manager,
-        dry_run=connection.dry_run,
-        transport=ApiTransport(connection.access, headers),
-    )
-
-
-def kubeconfig(cluster: dict[str, Any], user: dict[str, Any], namespace: str) -> dict[str, Any]:
-    context = {"cluster": "own", "user": "own", "namespace": namespace}
-    return {
-        "clusters": [{"name": "own", "cluster": cluster}],
-        "users": [{"name": "own", "user": user}],
-        "contexts": [{"name": "own", "context": context}],
-        "current-context": "own",
-    }
+    return connection_to(context_of(client.config, client.namespace))

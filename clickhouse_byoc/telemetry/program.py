@@ -9,13 +9,13 @@ from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
 
 import structlog
-from lightkube import Client, KubeConfig
 from prometheus_client import CollectorRegistry, Counter
 
 from clickhouse_byoc.clouds.cloud import DEFAULT, VARIABLE, Cloud, find_cloud
 from clickhouse_byoc.clouds.destination import TelemetryError
 from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.common.health_server import serve
+from clickhouse_byoc.common.kubeconfig.lightkube_clients import client_of_pod
 from clickhouse_byoc.common.logs import configure_logs
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.names import NAMESPACE
@@ -96,7 +96,7 @@ def run_program(build: Callable[[Cluster, CollectorRegistry], Loop]) -> None:
     address = listen_address()
     configure_logs(level=os.environ.get("LOG_LEVEL", "INFO"))
     registry = CollectorRegistry()
-    cluster = Cluster(kube=KubeClient(Client(config=KubeConfig.from_env())))
+    cluster = Cluster(kube=KubeClient(client_of_pod()))
     loop = build(cluster, registry)
     serve(address, (HEALTH_PORT, METRICS_PORT), registry, loop.problem)
     for number in (signal.SIGTERM, signal.SIGINT):

@@ -10,6 +10,7 @@ import httpx
 
 from clickhouse_byoc.common.kubeconfig.access import ApiAccess, trust_public_authorities
 from clickhouse_byoc.common.kubeconfig.credentials import Credential
+from clickhouse_byoc.common.kubeconfig.pool import Pool
 from clickhouse_byoc.errors import KubeconfigError
 
 TIMEOUT = httpx.Timeout(10, connect=5)
@@ -29,7 +30,7 @@ class ApiTransport(httpx.BaseTransport):
         self._access = access
         self._headers = list(headers)
         self._lock = Lock()
-        self._pools: dict[ssl.SSLContext, httpx.HTTPTransport] = {}
+        self._pools: dict[ssl.SSLContext, Pool] = {}
         """Pools of earlier certificates stay open, because watches may still use them."""
 
     def handle_request(self, request: httpx.Request) -> httpx.Response:
@@ -72,10 +73,11 @@ class ApiTransport(httpx.BaseTransport):
         )
         return self._pool(self._access.tls(credential)).handle_request(signed)
 
-    def _pool(self, tls: ssl.SSLContext) -> httpx.HTTPTransport:
+    def _pool(self, tls: ssl.SSLContext) -> Pool:
         with self._lock:
             if tls not in self._pools:
-                self._pools[tls] = httpx.HTTPTransport(verify=tls, proxy=self._proxy())
+                proxy = self._proxy()
+                self._pools[tls] = Pool(lambda: httpx.HTTPTransport(verify=tls, proxy=proxy))
             return self._pools[tls]
 
     def _proxy(self) -> httpx.Proxy | None:

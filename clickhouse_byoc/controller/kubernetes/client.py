@@ -7,7 +7,6 @@ from typing import Any
 
 import httpx
 from lightkube import AsyncClient, Client
-from lightkube.config import client_adapter
 from lightkube.core.exceptions import ApiError
 from lightkube.generic_resource import GenericNamespacedResource, create_namespaced_resource
 from lightkube.models.authentication_v1 import TokenRequestSpec
@@ -16,6 +15,8 @@ from lightkube.resources.core_v1 import ServiceAccountToken
 from lightkube.types import CascadeType, PatchType
 
 from clickhouse_byoc.common.cluster_error import ClusterError
+from clickhouse_byoc.common.kubeconfig.lightkube_clients import access_of
+from clickhouse_byoc.common.kubeconfig.transport import http_client
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.names import GROUP, MANAGER, VERSION
 from clickhouse_byoc.controller.kubernetes.indexes import terms_of
@@ -240,7 +241,7 @@ def translate_errors(doing: str) -> Iterator[None]:
 
 def connection_for(client: Client | AsyncClient) -> httpx.Client:
     """A separate connection pool, with the same server and credentials."""
-    return client_adapter.Client(client.config, client_adapter.ConnectionParams())
+    return http_client(access_of(client.config))
 
 
 def kind_of(document: Document) -> str:
