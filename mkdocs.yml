@@ -26,6 +26,10 @@ theme:
     - {media: "(prefers-color-scheme: dark)", scheme: slate, primary: black}
 extra_css: [docs/site.css]
 
+plugins:
+  - search: # finds the parts of a key such as byoc:retention.backupDays
+      separator: '[\s\-,:=()\[\]"`/]+|\.(?!\d)'
+
 markdown_extensions:
   - pymdownx.highlight
   - pymdownx.superfences

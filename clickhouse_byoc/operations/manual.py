@@ -42,6 +42,9 @@ def read_page(reference: str) -> str:
     path, _, anchor = reference.partition("#")
     name = path.removeprefix("docs/").removesuffix(".md")
     names = list(page_titles())
+    if name.startswith("../"):
+        remedy = "It is in the product's repository. `byoc docs` lists the pages."
+        raise InvalidRequestError(f"{path.removeprefix('../')} is not part of the manual.", remedy)
     if name not in names:
         remedy = suggestion(name, names) or "`byoc docs` lists the pages."
         raise InvalidRequestError(f"The manual has no page {name!r}.", remedy)

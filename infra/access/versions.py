@@ -103,7 +103,9 @@ def unpack(revision: str, project: Path, folder: Path) -> None:
     if done.returncode != 0:
         raise UnknownVersionError(
             f"{revision!r} is neither a file written by `byoc access show --json` nor a"
-            f" git revision: {done.stderr.decode().strip()}"
+            f" git revision: {done.stderr.decode().strip()}",
+            "Revisions are those of the product, and need a `byoc` that runs from its checkout."
+            " Otherwise save that file with the earlier release.",
         )
     with tarfile.open(fileobj=BytesIO(done.stdout)) as archive:
         archive.extractall(folder, filter="data")

@@ -50,7 +50,8 @@ def test_marks_for_generators_and_tests_are_left_out() -> None:
         ("backup", "Did you mean 'backups'"),
         ("costs#price", "Did you mean 'prices'"),
         ("costs#xyz", "`byoc docs costs` prints the whole page."),
-        ("../CONTRIBUTING", "`byoc docs` lists the pages."),
+        ("xyz", "`byoc docs` lists the pages."),
+        ("../README.md#limits", "README.md is not part of the manual."),
     ],
 )
 def test_an_unknown_page_or_section_is_refused_with_advice(
