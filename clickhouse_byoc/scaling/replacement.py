@@ -42,7 +42,7 @@ RULES: tuple[Rule, ...] = (
     database_changes.record_changes,
     database_changes.follow_catalog,
     creation.join,
-    serving.measure_leavers,
+    serving.measure_leaving_replicas,
     creation.progress,
     seeding.verify_seed,
     removal.drain,

@@ -47,7 +47,7 @@ def serve_best(seen: ObservedReplicas, now: datetime) -> Step | None:
     )
 
 
-def measure_leavers(seen: ObservedReplicas, now: datetime) -> Step | None:
+def measure_leaving_replicas(seen: ObservedReplicas, now: datetime) -> Step | None:
     """Replicas that are being replaced may be the best ones too, and have to show that they have
     data. One that was outdated for its lag keeps the measurement that says so."""
     kept = rids(replicas_to_keep(seen))

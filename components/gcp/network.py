@@ -10,7 +10,7 @@ from clickhouse_byoc.components.gcp.labels import Labels
 from clickhouse_byoc.permissions.gcp.names import Scope
 
 PODS_RANGE, SERVICES_RANGE = "pods", "services"
-FEWEST_PORTS, MOST_PORTS = 64, 4096
+MIN_PORTS, MAX_PORTS = 64, 4096
 """Connections of a node to one destination, of which ClickHouse needs many during backups."""
 LAST_PRIORITY = 65534
 
@@ -143,8 +143,8 @@ class Network(pulumi.ComponentResource):
             source_subnetwork_ip_ranges_to_nat="LIST_OF_SUBNETWORKS",
             subnetworks=[{"name": subnetwork.id, "source_ip_ranges_to_nats": ["ALL_IP_RANGES"]}],
             enable_dynamic_port_allocation=True,
-            min_ports_per_vm=FEWEST_PORTS,
-            max_ports_per_vm=MOST_PORTS,
+            min_ports_per_vm=MIN_PORTS,
+            max_ports_per_vm=MAX_PORTS,
             log_config={"enable": True, "filter": "ERRORS_ONLY"},
             opts=self._child,
             **place,

@@ -13,7 +13,7 @@ from clickhouse_byoc.local.gcp.errors import ApiError, invalid
 TOPICS, SUBSCRIPTIONS = "pubsub.projects.topics", "pubsub.projects.subscriptions"
 MESSAGES = "pubsub.messages"
 NAME = re.compile(r"(?!goog)[A-Za-z][A-Za-z0-9._~+%-]{2,254}")
-MOST_BYTES, MOST_MESSAGES = 10_000_000, 1000
+MAX_BYTES, MAX_MESSAGES = 10_000_000, 1000
 """The limits per request: https://cloud.google.com/pubsub/quotas"""
 
 
@@ -49,10 +49,10 @@ def size_of(message: Document) -> int:
 def publish(call: Call) -> Document:
     require(call, call.resource)
     given = call.body.get("messages") or []
-    if not 1 <= len(given) <= MOST_MESSAGES:
-        raise invalid(f"The value for message_count must be from 1 to {MOST_MESSAGES}.")
-    if sum(map(size_of, given)) > MOST_BYTES:
-        raise invalid(f"The value for request_size is too large: the maximum is {MOST_BYTES}.")
+    if not 1 <= len(given) <= MAX_MESSAGES:
+        raise invalid(f"The value for message_count must be from 1 to {MAX_MESSAGES}.")
+    if sum(map(size_of, given)) > MAX_BYTES:
+        raise invalid(f"The value for request_size is too large: the maximum is {MAX_BYTES}.")
     store = call.store
     messages = [each | {"messageId": store.new_id(), "publishTime": store.now()} for each in given]
     for subscription in list(store.entries_of(SUBSCRIPTIONS)):

@@ -22,7 +22,7 @@ from tests.shapes.shapes import shape
 from tests.waiting import wait_for
 
 SHAPE = "own-vpc"
-MOST_ATTEMPTS = 4
+MAX_ATTEMPTS = 4
 PLUGINS_END_WITHIN_S = 240
 
 
@@ -115,9 +115,9 @@ def byoc(project: Project, *args: str) -> Outcome:
 
 def until(tried: Callable[[], Outcome], told: list[str]) -> int:
     """How many attempts it took."""
-    for attempt in range(1, MOST_ATTEMPTS):
+    for attempt in range(1, MAX_ATTEMPTS):
         answer = tried()
         told.append(answer.text)
         if answer.code == 0:
             return attempt
-    raise AssertionError(f"no `up` of {MOST_ATTEMPTS} went through; the last one:\n{answer.text}")
+    raise AssertionError(f"no `up` of {MAX_ATTEMPTS} went through; the last one:\n{answer.text}")

@@ -41,7 +41,7 @@ EVERYTHING = OnboardingOptions(
     longest_session=timedelta(hours=2), owner_tags={"team": "data"}, pipelines=PIPELINES,
 )  # fmt: skip
 PLAN = access_plan(EVERYTHING)
-TRUST_LIMIT, INLINE_LIMIT, MOST_ATTACHED = 2048, 10_240, 10
+TRUST_LIMIT, INLINE_LIMIT, MAX_ATTACHED = 2048, 10_240, 10
 
 
 def test_everything_keeps_to_iams_limits() -> None:
@@ -51,7 +51,7 @@ def test_everything_keeps_to_iams_limits() -> None:
         assert len(role.name) <= 64
         assert size(role.trust) <= TRUST_LIMIT
         assert size(role.inline or {}) <= INLINE_LIMIT
-        assert len(role.own_policies) + len(role.aws_policies) <= MOST_ATTACHED
+        assert len(role.own_policies) + len(role.aws_policies) <= MAX_ATTACHED
 
 
 PLANNERS: dict[str, tuple[OnboardingOptions, bool]] = {

@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from clickhouse_byoc.operations.services.logs import ServiceLogs
     from clickhouse_byoc.operations.services.view import ServiceView
 
-LAST_LINES, MOST_LINES = 100, 10_000
+LAST_LINES, MAX_LINES = 100, 10_000
 DEFAULT_PERIOD = timedelta(hours=1)
 
 
@@ -85,7 +85,7 @@ def logs(
             f"Its phase is {view.phase}. `byoc replica list {name}` shows its replicas.",
         )
     if searches:
-        most = MOST_LINES if tail is None else tail
+        most = MAX_LINES if tail is None else tail
         query = LogQuery(since=since or DEFAULT_PERIOD, text=grep or "", replica=replica, most=most)
         print_found(found, query, follow=follow)
         return

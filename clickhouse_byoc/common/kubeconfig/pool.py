@@ -14,7 +14,7 @@ from weakref import WeakSet
 
 import httpx
 
-MOST_IDLE = 32
+MAX_IDLE = 32
 
 
 class Pool(httpx.BaseTransport):
@@ -54,7 +54,7 @@ class Pool(httpx.BaseTransport):
 
     def _take_back(self, transport: httpx.BaseTransport) -> None:
         with self._lock:
-            is_kept = transport in self._lent and len(self._idle) < MOST_IDLE
+            is_kept = transport in self._lent and len(self._idle) < MAX_IDLE
             self._lent.discard(transport)
             if is_kept:
                 self._idle.append(transport)

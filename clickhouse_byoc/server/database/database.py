@@ -12,7 +12,7 @@ from sqlalchemy.orm import Session
 
 BEGIN = "sqlite_begin"
 LOCK_TIMEOUT_S = 30
-RECENT_S, MOST_RECENT = 1.0, 10_000
+RECENT_S, MAX_RECENT = 1.0, 10_000
 Result = TypeVar("Result")
 
 
@@ -52,7 +52,7 @@ class Database:
             return result
         with self.read() as session:
             result = read(session)
-        if len(self._recent) > MOST_RECENT:
+        if len(self._recent) > MAX_RECENT:
             self._recent.clear()
         self._recent[name] = (writes, now_s, result)
         return result

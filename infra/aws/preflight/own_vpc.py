@@ -18,7 +18,7 @@ from clickhouse_byoc.infra.preflight.finding import ok, problem, unknown
 from clickhouse_byoc.permissions.names import PROVENANCE_TAG
 
 AREA = "own VPC"
-FEWEST_FREE_ADDRESSES, SMALLEST_PREFIX = 250, 23
+MIN_FREE_ADDRESSES, SMALLEST_PREFIX = 250, 23
 """Minimum for a private subnet, which needs an address for every node and pod."""
 OWN_DNS = "AmazonProvidedDNS"
 LOAD_BALANCER_TAGS = {
@@ -222,8 +222,8 @@ def size_problems(subnet: ReadOnlyDocument) -> Iterator[tuple[str, str]]:
             (f"is a /{size} with {free} free addresses, which is too small for nodes and pods"),
             larger,
         )
-    elif free < FEWEST_FREE_ADDRESSES:
-        yield f"has {free} free addresses; nodes and pods need {FEWEST_FREE_ADDRESSES}", larger
+    elif free < MIN_FREE_ADDRESSES:
+        yield f"has {free} free addresses; nodes and pods need {MIN_FREE_ADDRESSES}", larger
 
 
 def route_problems(

@@ -8,7 +8,7 @@ from clickhouse_byoc.local.gcp.discovery import Document
 from clickhouse_byoc.local.gcp.errors import ApiError, invalid
 
 ALL = ("ALL_SUBNETWORKS_ALL_IP_RANGES", "ALL_SUBNETWORKS_ALL_PRIMARY_IP_RANGES")
-FEWEST_PORTS, MOST_PORTS = 32, 65536
+MIN_PORTS, MAX_PORTS = 32, 65536
 
 
 def fill(call: Call, new: Document, old: Document) -> None:
@@ -63,10 +63,10 @@ def require_ports(where: str, nat: Document) -> None:
         )
     for field, ports in (("minPortsPerVm", lowest), ("maxPortsPerVm", highest)):
         power = ports is None or ports & (ports - 1) == 0
-        if (dynamic and not power) or (ports is not None and not 2 <= ports <= MOST_PORTS):
+        if (dynamic and not power) or (ports is not None and not 2 <= ports <= MAX_PORTS):
             raise invalid(
                 f"Invalid value for field '{where}.{field}': '{ports}'. With dynamic port"
-                f" allocation it must be a power of two from {FEWEST_PORTS} to {MOST_PORTS}."
+                f" allocation it must be a power of two from {MIN_PORTS} to {MAX_PORTS}."
             )
     if dynamic and lowest and highest and lowest >= highest:
         raise invalid(f"Invalid value for field '{where}.minPortsPerVm': '{lowest}'.")

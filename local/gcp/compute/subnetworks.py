@@ -20,7 +20,7 @@ FORBIDDEN = tuple(
         *("199.36.153.4/30", "199.36.153.8/30"),
     )
 )
-FEWEST_BITS, MOST_BITS = 4, 29
+MIN_BITS, MAX_BITS = 4, 29
 
 
 def subnetworks_of(store: Store, network: str) -> Iterator[Entry]:
@@ -78,10 +78,10 @@ def require_range(field: str, text: str) -> None:
         cidr = IPv4Network(text)
     except ValueError as error:
         raise invalid(f"Invalid value for field 'resource.{field}': '{text}'. {error}") from None
-    if not FEWEST_BITS <= cidr.prefixlen <= MOST_BITS:
+    if not MIN_BITS <= cidr.prefixlen <= MAX_BITS:
         raise invalid(
             f"Invalid value for field 'resource.{field}': '{text}'. IP range must have a prefix"
-            f" from /{FEWEST_BITS} to /{MOST_BITS}."
+            f" from /{MIN_BITS} to /{MAX_BITS}."
         )
     if any(cidr.overlaps(each) for each in FORBIDDEN):
         raise invalid(f"Invalid value for field 'resource.{field}': '{text}'. Forbidden IP range.")

@@ -8,7 +8,7 @@ import pytest
 from lightkube import KubeConfig
 
 from clickhouse_byoc.common.kubeconfig.lightkube_clients import access_of, client_of_pod
-from clickhouse_byoc.common.kubeconfig.pool import MOST_IDLE, Pool
+from clickhouse_byoc.common.kubeconfig.pool import MAX_IDLE, Pool
 from clickhouse_byoc.common.kubeconfig.transport import http_client
 
 
@@ -46,11 +46,11 @@ def test_a_connection_is_used_again_only_after_its_response_is_closed(client):
 
 
 def test_only_surplus_connections_are_closed_until_the_client_is(client):
-    watch, *burst = (begin(client) for _ in range(MOST_IDLE + 4))
+    watch, *burst = (begin(client) for _ in range(MAX_IDLE + 4))
     for response in burst:
         response.close()
     used = [response.extensions["by"] for response in (watch, *burst)]
-    assert [each.is_closed for each in used] == [False] * (MOST_IDLE + 1) + [True] * 3
+    assert [each.is_closed for each in used] == [False] * (MAX_IDLE + 1) + [True] * 3
     client.close()
     assert all(each.is_closed for each in used)
 

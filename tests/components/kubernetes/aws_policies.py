@@ -19,7 +19,7 @@ from typing import Any
 
 Document = Mapping[str, Any]
 NAMESPACE_NAME = "kubernetes.io/metadata.name"
-MOST_PORTS = 24
+MAX_PORTS = 24
 """MAX_PORT_PROTOCOL: the agent logs an error and leaves out what is more, in no fixed order."""
 
 
@@ -224,8 +224,8 @@ def verdict(rules: list[Rule], address: str, port: int, protocol: str) -> bool:
         return False
     of_host = [r for r in matching if not any(end in block for block in r.excepted)]
     ports = {ports for rule in of_host for ports in rule.ports}
-    if len(ports) > MOST_PORTS:
-        raise AssertionError(f"{len(ports)} ports for {address}: the agent keeps {MOST_PORTS}")
+    if len(ports) > MAX_PORTS:
+        raise AssertionError(f"{len(ports)} ports for {address}: the agent keeps {MAX_PORTS}")
     return any(not rule.ports for rule in of_host) or any(p.has(port, protocol) for p in ports)
 
 

@@ -13,7 +13,7 @@ from tests.infra.config.documents import Document, changed, without
 
 UNSET = object()
 STEPS = (-1, 1, 2, 4, 6)
-MOST_CHOICES = 4
+MAX_CHOICES = 4
 
 
 class Edits(dict[str, Any]):
@@ -96,7 +96,7 @@ def others(now: Any) -> list[Any]:
     if isinstance(now, bool):
         return [not now]
     if isinstance(now, Enum):
-        return [member.value for member in type(now) if member is not now][:MOST_CHOICES]
+        return [member.value for member in type(now) if member is not now][:MAX_CHOICES]
     return [now + step for step in STEPS] if isinstance(now, int) else []
 
 

@@ -26,7 +26,7 @@ ONBOARDING: Document = {
     "project": "acme-clickhouse",
     "access": {"operators": [DEPLOYER], "readers": [DEPLOYER]},
 }
-MOST_PERMISSIONS = 90
+MAX_PERMISSIONS = 90
 """ClickHouse Cloud's own roles for BYOC on Google Cloud had 554 in 2025."""
 CUSTOM_ROLE = "gcp:projects/iAMCustomRole:IAMCustomRole"
 PROJECT_GRANT = "gcp:projects/iAMMember:IAMMember"
@@ -41,7 +41,7 @@ def onboarded(path: str = "name", value: Any = "acme") -> Run:
 def test_the_operator_has_few_permissions() -> None:
     optional = (Feature.PEERING, Feature.PRIVATE_SERVICE)
     usual = {row.permission for row in OPERATOR_ROWS if row.feature not in optional}
-    assert len(usual) <= MOST_PERMISSIONS
+    assert len(usual) <= MAX_PERMISSIONS
     assert len({row.permission for row in OPERATOR_ROWS}) == len(OPERATOR_ROWS)
 
 

@@ -69,12 +69,12 @@ def peer(server: Server) -> Peer:
     return Peer(rid=server.rid, service=service, address=server.address)
 
 
-def found(leaver: Server, *survivors: Server, check: Check = Check.EVERYTHING) -> str:
-    return DATABASES.describe_data_at_risk(OPERATOR, peer(leaver), [*map(peer, survivors)], check)
+def found(source: Server, *survivors: Server, check: Check = Check.EVERYTHING) -> str:
+    return DATABASES.describe_data_at_risk(OPERATOR, peer(source), [*map(peer, survivors)], check)
 
 
-def await_nothing(leaver: Server, survivor: Server) -> None:
-    wait_for(lambda: not found(leaver, survivor), within_s=20, what="nothing would be lost")
+def await_nothing(source: Server, survivor: Server) -> None:
+    wait_for(lambda: not found(source, survivor), within_s=20, what="nothing would be lost")
 
 
 def test_rows_of_every_engine_that_does_not_replicate_keep_it(

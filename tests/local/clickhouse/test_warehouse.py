@@ -223,14 +223,14 @@ def test_the_logs_of_a_replica_that_leaves_are_carried_over_once(joined: Warehou
     assert a.stop() == 0
     a.start()
     login = Login(user="byoc_operator", password=OPERATOR_PASSWORD)
-    leaver, taker = (Peer(rid=s.rid, service="main", address=s.address) for s in (a, b))
+    source, target = (Peer(rid=s.rid, service="main", address=s.address) for s in (a, b))
     databases = SqlDatabases(HttpSql())
-    load = databases.carrier.pending_rows(login, leaver, taker)
+    load = databases.carrier.pending_rows(login, source, target)
     assert load.spans
 
     def carried() -> bool:
-        databases.copy_logs(login, leaver, taker)
-        return databases.log_batches_to_copy(login, leaver, taker) == 0
+        databases.copy_logs(login, source, target)
+        return databases.log_batches_to_copy(login, source, target) == 0
 
     wait_for(carried, within_s=SEEN_WITHIN_S, what="a's logs on b")
     assert operator(b, remembered) == "1"
