@@ -1,12 +1,12 @@
 """`byoc config`: the configuration's schema, reference and check. Needs no cloud and no stack."""
 
 import json
-from collections.abc import Iterator
-from contextlib import contextmanager
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated
 
 import typer
+
+from clickhouse_byoc.cli.errors import EXIT_BAD_USAGE
 
 if TYPE_CHECKING:
     from clickhouse_byoc.infra.config.clouds import AnyConfig
@@ -29,8 +29,6 @@ app = typer.Typer(
     no_args_is_help=True,
     add_completion=False,
 )
-
-EXIT_BAD_CONFIG = 2
 
 
 @app.command()
@@ -79,7 +77,7 @@ def check(
         ):
             typer.echo(f"{path.name}: {words}", err=True)
     if failed:
-        raise typer.Exit(EXIT_BAD_CONFIG)
+        raise typer.Exit(EXIT_BAD_USAGE)
 
 
 def read_stack(stack: str | None) -> tuple[Path, "AnyConfig"]:
@@ -91,19 +89,7 @@ def read_stack(stack: str | None) -> tuple[Path, "AnyConfig"]:
         return file, load_file(file)
     except ConfigError as error:
         typer.echo(str(error), err=True)
-        raise typer.Exit(EXIT_BAD_CONFIG) from None
-
-
-@contextmanager
-def usage_errors() -> Iterator[None]:
-    """Prints an invalid request, and exits as for an invalid configuration."""
-    from clickhouse_byoc.errors import InvalidRequestError
-
-    try:
-        yield
-    except InvalidRequestError as error:
-        typer.echo(error.problem, err=True)
-        raise typer.Exit(EXIT_BAD_CONFIG) from None
+        raise typer.Exit(EXIT_BAD_USAGE) from None
 
 
 def stack_file(stack: str | None, folder: Path) -> Path:

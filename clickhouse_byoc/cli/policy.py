@@ -10,6 +10,8 @@ from typing import Annotated, Any
 
 import typer
 
+from clickhouse_byoc.cli.errors import EXIT_BAD_USAGE
+
 app = typer.Typer(
     name="policy",
     help="List and explain the policy rules, and check a deployment against them.",
@@ -18,7 +20,6 @@ app = typer.Typer(
 )
 
 EXIT_VIOLATED = 1
-EXIT_BAD_USAGE = 2
 
 
 @app.command("list")

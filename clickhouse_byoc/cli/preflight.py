@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from clickhouse_byoc.cli.config import StackFileOption, stack_file, usage_errors
+from clickhouse_byoc.cli.config import StackFileOption, stack_file
 from clickhouse_byoc.cli.output import pluralize
 
 if TYPE_CHECKING:
@@ -47,8 +47,7 @@ def preflight(
     """
     from clickhouse_byoc.operations.deployments.preflight import check_stack
 
-    with usage_errors():
-        results = check_stack(stack_file(stack, Path.cwd()), os.environ).results
+    results = check_stack(stack_file(stack, Path.cwd()), os.environ).results
     if as_json:
         typer.echo(json.dumps([document(result) for result in results], indent=2))
     else:

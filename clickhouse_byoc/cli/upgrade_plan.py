@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from clickhouse_byoc.cli.config import StackFileOption, read_stack, usage_errors
+from clickhouse_byoc.cli.config import StackFileOption, read_stack
 from clickhouse_byoc.cli.errors import EXIT_FAILED
 
 if TYPE_CHECKING:
@@ -44,8 +44,7 @@ def upgrade_plan(
 
     version = to or str(getattr(config.cluster, "wanted_version", ""))
     try:
-        with usage_errors():
-            steps = support_of(config.cloud).upgrade_steps(config, os.environ, version)
+        steps = support_of(config.cloud).upgrade_steps(config, os.environ, version)
     except UpgradeError as error:
         typer.echo(str(error), err=True)
         raise typer.Exit(EXIT_FAILED) from None

@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 from typer.testing import CliRunner
 
-from clickhouse_byoc.cli.access.commands import app
+from clickhouse_byoc.cli.root import app
 from clickhouse_byoc.operations.deployments import operator_access
 from clickhouse_byoc.permissions.phases import Phase
 
@@ -15,7 +15,7 @@ EXAMPLES = Path(__file__).parents[2] / "examples"
 @pytest.mark.parametrize("stack", ["onboarding", "gcp-onboarding", "azure-onboarding"])
 def test_the_actions_of_each_phase_are_counted(stack: str) -> None:
     file = EXAMPLES / f"Pulumi.{stack}.yaml"
-    printed = CliRunner().invoke(app, ["count", "--stack", str(file)])
+    printed = CliRunner().invoke(app, ["access", "count", "--stack", str(file)])
     assert printed.exit_code == 0, printed.output
     rows = [line.rsplit(maxsplit=4) for line in printed.stdout.splitlines()[1:5]]
     shown = operator_access.show(file).permissions

@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 from typer.testing import CliRunner
 
-from clickhouse_byoc.cli.access.commands import app
+from clickhouse_byoc.cli.root import app
 from clickhouse_byoc.errors import InvalidRequestError
 from clickhouse_byoc.infra.access.versions import (
     CURRENT,
@@ -78,14 +78,22 @@ def test_an_unknown_version_is_named() -> None:
         rows_of("no-such-release", PROJECT)
 
 
+def test_the_command_says_what_to_do_about_an_unknown_version() -> None:
+    answer = CliRunner().invoke(app, ["access", "diff", "no-such-release"])
+    assert answer.exit_code == 2
+    assert "save that file with the earlier release" in answer.stderr
+
+
 def test_a_file_saved_for_google_cloud_is_compared_with_that_cloud(tmp_path: Path) -> None:
     example = PROJECT / "examples" / "Pulumi.gcp-onboarding.yaml"
-    document = json.loads(CliRunner().invoke(app, ["show", "--json", "-s", str(example)]).stdout)
+    document = json.loads(
+        CliRunner().invoke(app, ["access", "show", "--json", "-s", str(example)]).stdout
+    )
     granting = "resourcemanager.projects.setIamPolicy"
     document["rows"] = [row for row in document["rows"] if row["action"] != granting]
     saved = tmp_path / "rights.json"
     saved.write_text(json.dumps(document))
-    [line] = CliRunner().invoke(app, ["diff", str(saved)]).stdout.splitlines()
+    [line] = CliRunner().invoke(app, ["access", "diff", str(saved)]).stdout.splitlines()
     phases = "deprovision, operate, provision"
     assert line.startswith(f"+ operator ({phases}): {granting} on the project when a")
     with pytest.raises(InvalidRequestError, match="different clouds: aws and gcp"):

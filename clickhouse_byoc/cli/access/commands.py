@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Annotated
 import typer
 
 from clickhouse_byoc.cli.access.requests import register
-from clickhouse_byoc.cli.config import StackFileOption, read_stack, stack_file, usage_errors
+from clickhouse_byoc.cli.config import StackFileOption, read_stack, stack_file
 from clickhouse_byoc.cli.deployments.options import YesOption
 from clickhouse_byoc.common.folders import CODE
 
@@ -35,8 +35,7 @@ def show(
     from clickhouse_byoc.infra.access.versions import read_rows
     from clickhouse_byoc.operations.deployments import operator_access
 
-    with usage_errors():
-        access = operator_access.show(stack_file(stack, Path.cwd()))
+    access = operator_access.show(stack_file(stack, Path.cwd()))
     if as_json:
         cloud = read_stack(stack)[1].cloud
         document = {**access.policies, "cloud": cloud, "rows": read_rows(CODE, cloud)}
@@ -52,8 +51,7 @@ def count(stack: StackFileOption = None) -> None:
     from clickhouse_byoc.infra.accounts import access_listing_of
 
     _, config = read_stack(stack)
-    with usage_errors():
-        rows = access_listing_of(config.cloud).access_counts(config)
+    rows = access_listing_of(config.cloud).access_counts(config)
     typer.echo(f"The operator's access to {config.name} on {config.cloud}:", err=True)
     width = max(44, *(len(row.whose) for row in rows))
     typer.echo(f"{'role':{width}} actions  with *  statements  conditioned")
@@ -85,8 +83,7 @@ def diff(
     from clickhouse_byoc.infra.access.versions import row_text
     from clickhouse_byoc.operations.deployments import operator_access
 
-    with usage_errors():
-        found = operator_access.compare(before, after, cloud)
+    found = operator_access.compare(before, after, cloud)
     if as_json:
         typer.echo(json.dumps({"added": found.added, "removed": found.removed}, indent=2))
         return
@@ -109,8 +106,7 @@ def render(
     from clickhouse_byoc.infra.config.pipelines import pipeline_notes
 
     _, config = read_stack(stack)
-    with usage_errors():
-        made = access_listing_of(config.cloud).onboarding_template(config, form)
+    made = access_listing_of(config.cloud).onboarding_template(config, form)
     typer.echo(json.dumps(made, indent=2))
     for note in pipeline_notes(config):
         typer.echo(note, err=True)
@@ -146,8 +142,7 @@ def change(stack: str | None, level: "Level", *, yes: bool) -> None:
 
     if not yes:
         require_terminal("byoc access")
-    with usage_errors():
-        steps = operator_access.change(stack_file(stack, Path.cwd()), level, os.environ)
+    steps = operator_access.change(stack_file(stack, Path.cwd()), level, os.environ)
     if not steps:
         typer.echo("Nothing to change.", err=True)
     for step in steps:

@@ -11,7 +11,7 @@ import pytest
 import yaml
 from typer.testing import CliRunner
 
-from clickhouse_byoc.cli.access.commands import app
+from clickhouse_byoc.cli.root import app
 from clickhouse_byoc.errors import InvalidRequestError, OperationError
 from clickhouse_byoc.infra.aws.access import steps
 from clickhouse_byoc.operations.deployments import operator_access
@@ -63,10 +63,10 @@ def test_another_account_is_left_alone(file: Path, monkeypatch: pytest.MonkeyPat
     own(monkeypatch, account="999999999999")
     with pytest.raises(InvalidRequestError, match="for account 999999999999"):
         operator_access.change(file, Level.NONE, {})
-    answer = CliRunner().invoke(app, ["revoke", "--stack", str(file), "--yes"])
+    answer = CliRunner().invoke(app, ["access", "revoke", "--stack", str(file), "--yes"])
     assert (answer.exit_code, answer.stdout) == (2, "")
     assert answer.stderr == (
-        "These credentials are for account 999999999999, but the stack is in 111111111111.\n"
+        "error: These credentials are for account 999999999999, but the stack is in 111111111111.\n"
     )
 
 
@@ -85,7 +85,7 @@ def test_access_is_revoked_from_the_command_line(
     file: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     account = own(monkeypatch)
-    answer = CliRunner().invoke(app, ["revoke", "--stack", str(file), "--yes"])
+    answer = CliRunner().invoke(app, ["access", "revoke", "--stack", str(file), "--yes"])
     assert answer.exit_code == 0
     assert "deny everything to ClickHouseManagementRole\n" in answer.stdout
     assert answer.stderr.endswith("set byoc:access.granted: none\n")
@@ -97,7 +97,7 @@ def test_permissions_are_shown_with_what_limits_them(file: Path) -> None:
     assert "ClickHouseManagementRole" in {role.name for role in access.roles}
     created = next(each for each in access.permissions if each.action == "eks:CreateCluster")
     assert created.phases == ("provision",)
-    shown = CliRunner().invoke(app, ["show", "--stack", str(file)]).stdout
+    shown = CliRunner().invoke(app, ["access", "show", "--stack", str(file)]).stdout
     assert f"P-- eks:CreateCluster on {created.resource}" in shown
 
 
@@ -114,5 +114,5 @@ def test_versions_are_compared(tmp_path: Path) -> None:
     found = operator_access.compare(str(old))
     assert found.removed == []
     assert len(found.added) > 100
-    answer = CliRunner().invoke(app, ["diff", str(old), str(old), "--json"])
+    answer = CliRunner().invoke(app, ["access", "diff", str(old), str(old), "--json"])
     assert json.loads(answer.stdout) == {"added": [], "removed": []}

@@ -9,7 +9,7 @@ import pytest
 import yaml
 from typer.testing import CliRunner
 
-from clickhouse_byoc.cli.preflight import app
+from clickhouse_byoc.cli.root import app
 from clickhouse_byoc.infra.aws.preflight import run
 from clickhouse_byoc.infra.aws.preflight.run import run_preflight
 from clickhouse_byoc.infra.config import parse
@@ -54,16 +54,18 @@ def test_the_command_ends_with_1_where_there_is_a_problem(
 ) -> None:
     quotas = Quotas(own=PLENTY)
     monkeypatch.setattr(run, "clients", lambda *_: client_of(**{"service-quotas": quotas}))
-    right = CliRunner().invoke(app, ["--stack", stack_file(tmp_path, MINE), "--json"])
+    right = CliRunner().invoke(app, ["preflight", "--stack", stack_file(tmp_path, MINE), "--json"])
     assert right.exit_code == 0
     outcomes = {row["outcome"] for row in json.loads(right.stdout)}
     assert outcomes == {"ok", "unknown"}  # the rights: there is no role to simulate yet
-    other = CliRunner().invoke(app, ["--stack", stack_file(tmp_path, GOOD)])
+    other = CliRunner().invoke(app, ["preflight", "--stack", stack_file(tmp_path, GOOD)])
     assert other.exit_code == 1
     assert "problem" in other.stdout and "123456789012" in other.stdout
 
 
 def test_a_bad_configuration_ends_with_2(tmp_path: Path) -> None:
-    bad = CliRunner().invoke(app, ["--stack", stack_file(tmp_path, changed("region", "moon-1"))])
+    bad = CliRunner().invoke(
+        app, ["preflight", "--stack", stack_file(tmp_path, changed("region", "moon-1"))]
+    )
     assert bad.exit_code == 2
     assert "moon-1" in bad.stderr

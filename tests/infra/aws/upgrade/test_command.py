@@ -9,7 +9,7 @@ import yaml
 from moto import mock_aws
 from typer.testing import CliRunner
 
-from clickhouse_byoc.cli.upgrade_plan import app
+from clickhouse_byoc.cli.root import app
 from tests.infra.config.documents import GOOD
 
 
@@ -22,6 +22,6 @@ def test_credentials_of_another_account_are_refused(
     keys = {f"byoc:{name}": value for name, value in GOOD.items()}
     file = tmp_path / "Pulumi.prod.yaml"
     file.write_text(yaml.safe_dump({"config": keys}))
-    answer = CliRunner().invoke(app, ["--stack", str(file)])
+    answer = CliRunner().invoke(app, ["upgrade-plan", "--stack", str(file)])
     assert answer.exit_code == 1
     assert "these credentials are for account 123456789012" in answer.output
