@@ -55,26 +55,27 @@ def check(
             metavar="STACK", help="Stack name or stack file. Default: all stacks of the project."
         ),
     ] = None,
+    stack_option: Annotated[
+        str | None, typer.Option("--stack", "-s", metavar="NAME", help="The same as STACK.")
+    ] = None,
 ) -> None:
     """Check the configuration of a stack, without planning or changing anything."""
     from clickhouse_byoc.components.aws.eks_releases import today
     from clickhouse_byoc.infra.config import load_file
     from clickhouse_byoc.infra.config.document import from_file
     from clickhouse_byoc.infra.config.file_problems import configuration_problems
-    from clickhouse_byoc.infra.config.node_autoscaler import deprecation_warnings
     from clickhouse_byoc.infra.config.notes import notes
 
+    if stack and stack_option:
+        raise typer.BadParameter("name the stack either as an argument or with --stack")
     failed = False
-    for path in stack_files(stack, Path.cwd()):
+    for path in stack_files(stack or stack_option, Path.cwd()):
         if found := configuration_problems(path):
             failed = True
             typer.echo(found, err=True)
             continue
         typer.echo(f"{path.name}: ok")
-        for words in (
-            *deprecation_warnings(from_file(path).values),
-            *notes(load_file(path), today()),
-        ):
+        for words in (*from_file(path).warnings(), *notes(load_file(path), today())):
             typer.echo(f"{path.name}: {words}", err=True)
     if failed:
         raise typer.Exit(EXIT_BAD_USAGE)

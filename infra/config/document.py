@@ -1,6 +1,7 @@
 """Reads the configuration from the running program's stack or from a stack file."""
 
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
+from difflib import get_close_matches
 from math import isfinite
 from pathlib import Path
 from typing import Any, NamedTuple
@@ -15,7 +16,7 @@ from clickhouse_byoc.common.yaml_files import (
     merged_pairs,
     read_nodes,
 )
-from clickhouse_byoc.infra.config.clouds import AnyConfig
+from clickhouse_byoc.infra.config.clouds import AnyConfig, clouds_with
 from clickhouse_byoc.infra.config.model_fields import value_at
 from clickhouse_byoc.infra.config.node_autoscaler import deprecation_warnings
 from clickhouse_byoc.infra.config.parsing import parse
@@ -26,6 +27,8 @@ from clickhouse_byoc.infra.config.spelling import NOTHING_TYPED, LiteralTexts
 from clickhouse_byoc.infra.config.spelling import Path as FieldPath
 
 NAMESPACE = "byoc:"
+OWN_PREFIXES = ("byoc", "clickhouse-byoc")
+"""Pulumi puts the project's name before a key that has no prefix."""
 SECRET_FIELDS = (
     ("monitoring", "alertWebhook"),
     ("monitoring", "operatorWebhook"),
@@ -41,6 +44,17 @@ class Document(NamedTuple):
     values: dict[str, Any]
     secret_keys: frozenset[str]
     typed: LiteralTexts = NOTHING_TYPED
+    other_keys: tuple[str, ...] = ()
+    """The full names of the keys outside the namespace."""
+
+    def warnings(self) -> Iterator[str]:
+        """A key with a doubtful prefix is not an error, because a user's own code may read it."""
+        yield from deprecation_warnings(self.values)
+        for key in self.other_keys:
+            prefix, _, name = key.rpartition(":")
+            is_doubtful = not prefix or get_close_matches(prefix.lower(), OWN_PREFIXES, cutoff=0.75)
+            if is_doubtful and clouds_with((name.partition(".")[0],)):
+                yield f"{key} has no effect on the deployment. Did you mean {NAMESPACE}{name}?"
 
 
 def load() -> AnyConfig:
@@ -52,7 +66,7 @@ def load() -> AnyConfig:
     secret = {key for key in raw if runtime.is_config_secret(key)}
     secret.update(runtime.get_config_secret_keys_env())
     document = from_stack(raw, secret)
-    for words in deprecation_warnings(document.values):
+    for words in document.warnings():
         pulumi.log.warn(words)
     file = Path(pulumi.get_root_directory(), f"Pulumi.{pulumi.get_stack()}.yaml")
     config = parse(
@@ -108,7 +122,8 @@ def from_stack(raw: Mapping[str, str], secret: Collection[str]) -> Document:
             and isinstance(fields.get(name), str)
         ):
             fields[name] = Secret(fields[name])
-    return Document(values, secret_keys)
+    other_keys = tuple(key for key in raw if not key.startswith(NAMESPACE))
+    return Document(values, secret_keys, other_keys=other_keys)
 
 
 def _parse_if_json(text: str) -> Any:
@@ -128,15 +143,16 @@ def from_file(path: Path) -> Document:
         config = {key.typed: value for key, value in _pairs(root)}.get("config")
         if not isinstance(config, Branch) or not config.is_mapping:
             raise FileError("config: has no settings. `byoc new` creates a complete stack file")
-        reader = _Reader()
+        reader, other_keys = _Reader(), []
         for key, node in merged_pairs(config):
             if key.typed.startswith(NAMESPACE):
                 reader.add(key.typed.removeprefix(NAMESPACE), node)
+            else:
+                other_keys.append(key.typed)
     except FileError as error:
         raise _unreadable_error(path, str(error)) from error
-    return Document(
-        reader.values, frozenset(reader.sealed), LiteralTexts(reader.typed, reader.keys)
-    )
+    typed = LiteralTexts(reader.typed, reader.keys)
+    return Document(reader.values, frozenset(reader.sealed), typed, tuple(other_keys))
 
 
 def _pairs(root: Node) -> Iterable[tuple[Scalar, Node]]:

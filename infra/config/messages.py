@@ -103,6 +103,13 @@ class Messages:
                 )
             return wrong, right
         known = [field.alias or name for name, field in fields_in(self.model, path[:-1]).items()]
+        section, _, inner = str(path[-1]).partition(".")
+        if inner and fields_in(self.model, (*path[:-1], section)):
+            parent = field_name((*path[:-1], section))
+            return (
+                "is set for a key with a dot",
+                f"Write {inner} on an indented line below {parent}",
+            )
         near = _nearest_key(str(path[-1]), known)
         right = f"Did you mean {near}?" if near else f"Use one of {', '.join(sorted(known))}"
         return "is set for an unknown key", right

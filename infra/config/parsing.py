@@ -41,6 +41,9 @@ def parse(
         config = model.model_validate(document)
     except ValidationError as invalid:
         errors = _own_errors(invalid.errors(include_url=False))
+        if unknown_cloud := [error for error in errors if error["loc"] == ("cloud",)]:
+            # The other keys were checked for a cloud that may not be the intended one.
+            raise ConfigError(source, tuple(map(messages.of_error, unknown_cloud))) from None
         problems += [messages.of_error(error) for error in errors[:MAX_PROBLEMS]]
         if len(problems) >= MAX_PROBLEMS:
             raise ConfigError(source, tuple(problems)) from None

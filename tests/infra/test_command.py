@@ -68,3 +68,16 @@ def test_a_word_of_older_stacks_is_taken_and_the_newer_one_told(project: Path) -
     result = CliRunner().invoke(app, ["check", "good"])
     assert (result.exit_code, result.stdout) == (0, "Pulumi.good.yaml: ok\n")
     assert "byoc:cluster.autoscaling: true is deprecated" in result.stderr
+
+
+def test_the_stack_can_be_named_as_in_other_commands(project: Path) -> None:
+    (project / "Pulumi.bad.yaml").write_text("")
+    assert CliRunner().invoke(app, ["check", "--stack", "good"]).exit_code == 0
+    assert CliRunner().invoke(app, ["check", "good", "--stack", "bad"]).exit_code == 2
+
+
+def test_a_section_without_its_prefix_is_named(project: Path) -> None:
+    (project / "Pulumi.good.yaml").write_text(GOOD + "  storage: {removal: disposable}\n")
+    result = CliRunner().invoke(app, ["check", "good"])
+    assert result.exit_code == 0
+    assert "storage has no effect on the deployment. Did you mean byoc:storage?" in result.stderr

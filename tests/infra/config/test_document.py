@@ -94,3 +94,14 @@ def test_what_an_older_stack_says_of_the_autoscaler_holds_and_is_told(
     assert words.startswith("byoc:cluster.autoscaling:")
     assert read in words
     assert not [*deprecation_warnings(GOOD)]
+
+
+@pytest.mark.parametrize("prefix", ["byco", "BYOC", "byo", "clickhouse-byoc"])
+def test_a_key_with_a_mistyped_prefix_gets_a_warning(prefix: str) -> None:
+    [warning] = from_stack({f"{prefix}:storage": "{}"}, ()).warnings()
+    assert warning.endswith("Did you mean byoc:storage?")
+
+
+@pytest.mark.parametrize("key", ["aws:region", "gcp:project", "pulumi:tags", "clickhouse-byoc:own"])
+def test_keys_of_providers_and_of_own_code_get_no_warning(key: str) -> None:
+    assert not [*from_stack({key: "x"}, ()).warnings()]

@@ -873,3 +873,14 @@ def test_a_secret_is_never_shown(document: Document) -> None:
     with pytest.raises(ConfigError) as refused:
         parse(document, secret_keys=frozenset({"tailscale"}))
     assert "hidden" not in str(refused.value)
+
+
+def test_keys_are_not_checked_for_a_cloud_that_is_mistyped() -> None:
+    [problem] = problems({"cloud": "gpc", "name": "acme", "project": "acme-clickhouse"})
+    assert problem.field == "byoc:cloud"
+    assert "gcp" in problem.right
+
+
+def test_a_key_written_with_a_dot_is_told_where_it_belongs() -> None:
+    [problem] = problems(GOOD | {"storage.removal": "disposable"})
+    assert problem.right == "Write removal on an indented line below byoc:storage"
