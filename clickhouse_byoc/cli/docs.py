@@ -36,6 +36,7 @@ def docs(page: Page = None) -> None:
 def print_formatted(text: str) -> None:
     """Lays out tables for the terminal, and shows the targets of links for the next `byoc docs`."""
     from rich.console import Console
-    from rich.markdown import Markdown
 
-    Console().print(Markdown(text, hyperlinks=False))
+    from clickhouse_byoc.cli.manual_layout import ManualPage
+
+    Console().print(ManualPage(text, hyperlinks=False))

@@ -1,6 +1,6 @@
 """Generates the configuration reference from the models: JSON schema and Markdown table."""
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from datetime import date
 from enum import Enum
 from ipaddress import IPv4Network
@@ -72,10 +72,14 @@ def _stack_schema(cloud: Cloud, definitions: dict[str, Any]) -> dict[str, Any]:
 
 def markdown() -> str:
     """A table of all keys, in the order of the models."""
+    return table(rows())
+
+
+def table(keys: Iterable[Row]) -> str:
     lines = ["| key | cloud | type | default | meaning |", "|---|---|---|---|---|"]
     lines += [
         f"| `{row.key}` | {row.cloud} | {row.type} | {row.default} | {row.description} |"
-        for row in rows()
+        for row in keys
     ]
     return "\n".join(lines) + "\n"
 

@@ -90,3 +90,14 @@ def test_the_runbook_of_each_alert_is_its_section() -> None:
     for alert in ALERTS:
         command = alert_rule(alert)["annotations"]["runbook"]
         assert read_page(command.removeprefix("byoc docs ")).startswith(f"### {alert.name}\n")
+
+
+@pytest.mark.parametrize("columns", ["80", "120", "400"])
+def test_a_terminal_gets_whole_keys(
+    columns: str, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("COLUMNS", columns)
+    print_formatted(read_page("configuration"))
+    shown = capsys.readouterr().out
+    assert "byoc:retention.backupDays" in shown
+    assert "…" not in shown

@@ -9,11 +9,11 @@ from __future__ import annotations
 from collections.abc import Callable
 from pathlib import Path
 
-from clickhouse_byoc.infra.config.reference import markdown as configuration_keys
 from tests.package.access_tables import access_permissions, access_tables
 from tests.package.alert_table import alert_table
 from tests.package.argument_types import sources as argument_types
 from tests.package.command_reference import command_reference
+from tests.package.configuration_tables import configuration_keys
 from tests.package.object_fields import (
     access_policy_fields,
     access_request_fields,
