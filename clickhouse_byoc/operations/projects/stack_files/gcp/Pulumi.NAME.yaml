@@ -14,6 +14,7 @@ config:
     servicesCidr: 10.40.32.0/20
 
   byoc:cluster:
+    deletionProtection: true # false lets `byoc destroy` delete the cluster
     nodePools:
       - name: system # controller, monitoring, ingress
         purpose: system
