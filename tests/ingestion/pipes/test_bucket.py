@@ -21,6 +21,12 @@ NO_DEDUPLICATION = (
 )
 
 
+@pytest.fixture(autouse=True)
+def short_pauses(monkeypatch: pytest.MonkeyPatch) -> None:
+    """On a busy machine a listing can take 20 s, and the usual pause would outlast the test."""
+    monkeypatch.setattr("clickhouse_byoc.controller.pipes.recent.REST_FACTOR", 1)
+
+
 def plain_table(lab: Lab, name: str) -> None:
     """Shows every file that is read twice."""
     columns = "(id UInt64, text String) ORDER BY id"
