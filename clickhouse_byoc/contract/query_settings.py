@@ -9,6 +9,7 @@ from clickhouse_byoc.contract.schemas.parts import Schema, choice, integer, reco
 
 Value = str | int | bool
 GIB = 1024**3
+MAX_DROP_BYTES = 50 * 10**9
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -89,9 +90,9 @@ QUERY_SETTINGS: Sequence[QuerySetting] = (
                  description="IANA time zone of columns and literals that have none."),
     setting("output_format_json_quote_64bit_integers", False,
             "Write 64-bit integers as strings in JSON."),
-    setting("max_table_size_to_drop", 50_000_000_000,
+    setting("max_table_size_to_drop", MAX_DROP_BYTES,
             "Bytes up to which a table can be dropped; 0 means any size."),
-    setting("max_partition_size_to_drop", 50_000_000_000,
+    setting("max_partition_size_to_drop", MAX_DROP_BYTES,
             "Bytes up to which a partition can be dropped; 0 means any size."),
 )  # fmt: skip
 

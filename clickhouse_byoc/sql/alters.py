@@ -2,12 +2,18 @@
 
 from __future__ import annotations
 
+import re
+from collections.abc import Collection
 from enum import Enum, auto
 from itertools import groupby
 
+from clickhouse_byoc.sql.databases import CONDITIONS
+from clickhouse_byoc.sql.forms import failure
+from clickhouse_byoc.sql.limits import check_size
 from clickhouse_byoc.sql.mutations import commands_of
-from clickhouse_byoc.sql.statement import Statement
+from clickhouse_byoc.sql.statement import Statement, unquote
 
+NOT_FOUND_COLUMN, DUPLICATE_COLUMN = "10", "15"
 OBJECTS = (
     b"COLUMN INDEX PROJECTION CONSTRAINT STATISTICS TTL ORDER SAMPLE QUERY REFRESH SQL".split()
 )
@@ -48,27 +54,53 @@ def split_alter(typed: Statement) -> list[bytes]:
     """Returns one statement for each run of commands of one kind, or none if no split is needed."""
     statement = typed.without_cluster()
     pieces = commands_of(statement)
-    commands: list[tuple[Kind, bytes]] = []
+    spans: list[tuple[Kind, int, int]] = []
     for piece in pieces:
-        kind, text = kind_of(statement, piece), statement.source(piece.start, piece.stop)
-        if kind is not None:
-            commands.append((kind, text))
-        elif commands:
-            commands[-1] = (commands[-1][0], commands[-1][1] + b", " + text)
+        if kind := kind_of(statement, piece):
+            spans.append((kind, piece.start, piece.stop))
+        elif spans:
+            spans[-1] = (*spans[-1][:2], piece.stop)
         else:
             return []
     has_query = any(statement.has_words(each.start, b"MODIFY", b"QUERY") for each in pieces)
-    if has_query or len({kind for kind, _ in commands}) < 2:
+    if has_query or len({kind for kind, _, _ in spans}) < 2:
         return []
+    commands = [(kind, statement.source(first, end)) for kind, first, end in spans]
     if all(can_move(kind, text) for kind, text in commands):
         commands.sort(key=lambda command: command[0].value)
-    runs = (b", ".join(text for _, text in run) for _, run in groupby(commands, lambda c: c[0]))
-    return [statement.replace(pieces[0].start, pieces[-1].stop, b" " + run).text for run in runs]
+    else:  # only the server knows whether it takes a setting, so no data goes before that
+        commands.sort(key=lambda command: command[0] not in (Kind.SETTING, Kind.RESET))
+    runs = [b", ".join(text for _, text in run) for _, run in groupby(commands, lambda c: c[0])]
+    first, end = pieces[0].start, pieces[-1].stop
+    check_size(len(runs) * len(statement.text_with([(first, end, b"")])))
+    return [statement.text_with([(first, end, b" " + run)]) for run in runs]
 
 
 def can_move(kind: Kind, command: bytes) -> bool:
     """A column and the sorting key that it extends have to be added by one statement."""
-    adds = (b"ADD", b"MATERIALIZE", b"MODIFY ORDER")
-    return kind in (Kind.SETTING, Kind.COMMENT) or b" ".join(command.upper().split()).startswith(
-        adds
-    )
+    adds = re.match(rb"ADD|MATERIALIZE|MODIFY\s+ORDER", command, re.IGNORECASE)
+    return kind in (Kind.SETTING, Kind.COMMENT) or bool(adds)
+
+
+def check_columns(statement: Statement, existing: Collection[bytes]) -> None:
+    """Raises StepError if a command names a column that the table will not have at that point."""
+    columns = {part for name in existing for part in (name, name.partition(b".")[0])}
+    for command in commands_of(statement):
+        verb, at = statement.tokens[command.start].word, command.start + 2
+        if not statement.has_words(at - 1, b"COLUMN"):
+            continue
+        condition = next(each for each in CONDITIONS if statement.has_words(at, *each))
+        at += len(condition)
+        name = unquote(statement.text_at(at))
+        if b"." in name or {b".", b"{"} & {name, statement.text_at(at + 1)}:
+            return  # nested columns and parameters are left to the server
+        shown = name.decode(errors="replace")
+        if verb == b"ADD" and name in columns and not condition:
+            raise failure(DUPLICATE_COLUMN, f"Cannot add column `{shown}`: it already exists.")
+        if verb != b"ADD" and name not in columns and not condition:
+            raise failure(NOT_FOUND_COLUMN, f"Wrong column name. Cannot find column `{shown}`.")
+        if verb == b"ADD":
+            columns.add(name)
+        elif verb in (b"DROP", b"RENAME") and name in columns:
+            columns.remove(name)
+            columns |= {unquote(statement.text_at(at + 2))} if verb == b"RENAME" else set()

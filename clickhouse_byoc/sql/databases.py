@@ -8,9 +8,9 @@ from __future__ import annotations
 from collections.abc import Collection
 from dataclasses import dataclass
 
+from clickhouse_byoc.sql.mutations import MAX_NAME_BYTES
 from clickhouse_byoc.sql.statement import Statement, first_word, quote
 
-MAX_NAME_BYTES = 255
 CIPHER, KEY = "'aes-128-ecb'", "'not a secret key'"
 EVERYWHERE = b" ON CLUSTER 'all_groups.default'"
 REPLICATED = b" ENGINE = Replicated"
@@ -30,19 +30,9 @@ class DatabaseStatement:
     """Tokens of the name. There are several in a query parameter, such as {name:Identifier}."""
 
     @property
-    def name_text(self) -> bytes:
-        return self.statement.source(self.name.start, self.name.stop)
-
-    @property
     def new_name(self) -> range:
         """Returns the tokens of `new_name` in `RENAME DATABASE name TO new_name`."""
         return range(self.name.stop + 1, self.statement.after(self.name.stop + 1))
-
-    @property
-    def outcome(self) -> bytes:
-        """The name of the database that exists afterwards, unless it is dropped."""
-        name = self.new_name if self.verb == b"RENAME" else self.name
-        return self.statement.source(name.start, name.stop)
 
     def if_exists(self) -> bytes:
         return self.statement.replace(2, self.name.start, b" IF EXISTS").text
@@ -90,12 +80,6 @@ def with_shared_engine(statement: Statement, name_end: int) -> Statement | None:
     arguments = [each.text for each in statement.tokens[clause.stop + 1 : end - 1]][::2]
     names_replica = engine == b"Replicated" and any(b"{" not in each for each in arguments[2:])
     return None if names_replica or engine in ONE_REPLICA_ENGINES else statement
-
-
-def unshared_among(names: Collection[bytes]) -> bytes:
-    """Returns a query for the databases with these names, or the current one, that are local."""
-    named = f"name = currentDatabase() OR name IN {hidden_names(names)}"
-    return f"SELECT name FROM system.databases WHERE engine != 'Replicated' AND ({named})".encode()  # noqa: S608 - quoted
 
 
 def hidden_names(names: Collection[bytes]) -> str:

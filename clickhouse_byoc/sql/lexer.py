@@ -9,6 +9,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 from enum import Enum, auto
+from functools import lru_cache
 from typing import NamedTuple
 
 WORD = rb"[A-Za-z_][0-9A-Za-z_$]*+|[0-9][0-9A-Za-z_]*+"
@@ -23,8 +24,7 @@ TOKEN = re.compile(
           | " (?: [^"\\]++ | \\. | "" )*+ (?: " | \\?\Z )
           | ` (?: [^`\\]++ | \\. | `` )*+ (?: ` | \\?\Z )
           | \xe2\x80\x98 .*? (?: \xe2\x80\x99 | \Z )
-          | \xe2\x80\x9c .*? (?: \xe2\x80\x9d | \Z )
-          | (?P<tag> \$[0-9A-Za-z_]*+\$ ) .*? (?P=tag) )
+          | \xe2\x80\x9c .*? (?: \xe2\x80\x9d | \Z ) )
     | (?P<word> """
     + WORD
     + rb""" | \$(?=[0-9A-Za-z_])[0-9A-Za-z_$]*+ )
@@ -39,6 +39,7 @@ PLAIN = re.compile(
     re.DOTALL,
 )
 """Text without a semicolon that can be skipped in one match."""
+HEREDOC_TAG = re.compile(rb"(?=(\$[0-9A-Za-z_]*+\$))")
 COMMENT_EDGE = re.compile(rb"/\*|\*/")
 SEMICOLON = b";"
 
@@ -49,6 +50,8 @@ class TokenKind(Enum):
     QUOTED = auto()
     WORD = auto()
     MARK = auto()
+    LIST = auto()
+    """A long list of literals, which a parsed statement keeps as one token."""
 
 
 KINDS = {
@@ -76,10 +79,26 @@ def tokens(script: bytes, start: int = 0) -> Iterator[Token]:
         group = found.lastgroup or ""
         if group == "comment":
             token = comment(script, start)
+        elif script[start] == ord("$") and (end := end_of_heredoc(script, start)):
+            token = Token(TokenKind.QUOTED, script[start:end], end)
         else:
             token = Token(KINDS[group], found.group(), found.end())
         yield token
         start = token.end
+
+
+def end_of_heredoc(script: bytes, start: int) -> int:
+    """Returns 0 if no heredoc starts here. The server reads an unclosed tag as a word."""
+    tag = HEREDOC_TAG.match(script, start)
+    if tag is None or last_tags(script)[tag[1]] < tag.end(1):
+        return 0
+    return script.index(tag[1], tag.end(1)) + len(tag[1])
+
+
+@lru_cache(maxsize=1)
+def last_tags(script: bytes) -> dict[bytes, int]:
+    """Maps each tag to its last position. A search for each would take quadratic time."""
+    return {found[1]: found.start() for found in HEREDOC_TAG.finditer(script)}
 
 
 def comment(script: bytes, start: int) -> Token:

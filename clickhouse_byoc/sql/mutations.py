@@ -2,16 +2,19 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from itertools import pairwise
 
 from clickhouse_byoc.sql.lexer import TokenKind
-from clickhouse_byoc.sql.statement import Statement, unquote
+from clickhouse_byoc.sql.limits import check_size
+from clickhouse_byoc.sql.statement import Edit, Statement, unquote
 
 SYNC_SETTINGS = ("alter_sync", "mutations_sync", "lightweight_deletes_sync")
 EVERY_REPLICA = (b"2", b"3")
 """With these values, a statement fails while a replica sleeps, and waits for a joining one."""
 LOOKUPS = (b"DICTGET", b"DICTHAS", b"DICTISIN", b"JOINGET")
-NOT_A_TABLE = (b"(", b"[", b"PARTITION")
+NOT_A_TABLE = (b"PARTITION", b"NULL", b"TRUE", b"FALSE", b"TUPLE", b"ARRAY")
+MAX_NAME_BYTES = 255
 
 
 def is_mutation(statement: Statement) -> bool:
@@ -59,10 +62,21 @@ def detaches(statement: Statement) -> bool:
 def reads_tables(statement: Statement) -> bool:
     """Checks whether the statement has a subquery or `IN table`."""
     for index, token in enumerate(statement.tokens):
-        following = statement.text_at(index + 1).upper()
-        if token.word == b"SELECT" or (token.word == b"IN" and following not in NOT_A_TABLE):
+        if token.word == b"SELECT" or (token.word == b"IN" and is_table(statement, index + 1)):
             return True
     return False
+
+
+def is_table(statement: Statement, index: int) -> bool:
+    """Checks whether the operand of IN that starts here may be a table, also in parentheses."""
+    while statement.text_at(index) == b"(":
+        index += 1
+    text = statement.text_at(index)
+    if text == b"{":
+        return statement.has_words(index + 3, b"IDENTIFIER")
+    is_name = text[:1].isalpha() or text[:1] in (b"_", b"`", b'"')
+    in_list = statement.text_at(index - 1) == b"(" and statement.text_at(index + 1) in (b",", b"(")
+    return is_name and not in_list and text.upper() not in NOT_A_TABLE
 
 
 def reads_dictionaries(statement: Statement) -> bool:
@@ -74,38 +88,37 @@ def uses_local_parts(statement: Statement) -> bool:
     """Checks whether the server looks only at the parts that one replica has: it copies or moves
     them to another table, detaches them unless an update is pending, or drops a table if there are
     none."""
-    outermost = list(statement.outermost())
-
-    def has(*words: bytes) -> bool:
-        return any(statement.has_words(index, *words) for index in outermost)
-
+    has = statement.find
     if statement.has_words(0, b"ALTER", b"TABLE"):
         copies = has(b"ATTACH", b"PARTITION") or has(b"REPLACE", b"PARTITION")
-        return (copies and has(b"FROM")) or has(b"TO", b"TABLE") or detaches(statement)
-    return has(b"IF", b"EMPTY")
+        return bool((copies and has(b"FROM")) or has(b"TO", b"TABLE") or detaches(statement))
+    return bool(has(b"IF", b"EMPTY"))
 
 
-def names_in(statement: Statement) -> set[bytes]:
+def names_in(statement: Statement, first: int = 0) -> set[bytes]:
     """Everything that may be the name of a table or a database. Strings count too, because table
     functions and engines take names as strings, also in the form 'database.table'."""
     found = set()
-    for token in statement.tokens:
-        if token.kind is not TokenKind.MARK:
+    for token in statement.tokens[first:]:
+        is_name = token.kind in (TokenKind.WORD, TokenKind.QUOTED) and not token.text.isdigit()
+        if is_name and len(token.text) < 4 * MAX_NAME_BYTES:
             name = unquote(token.text)
-            found |= {name, *name.split(b".")}
+            found |= {name, *name.split(b".", 1)}
     return found
 
 
 def with_condition(statement: Statement, condition: bytes) -> bytes:
     """Each `WHERE x` of the mutation becomes `WHERE condition AND (x)`."""
-    outermost = list(statement.outermost())
-    text = statement.text
-    for start in reversed([index for index in outermost if statement.has_words(index, b"WHERE")]):
-        ends = (index for index in outermost if index > start + 1 and ends_clause(statement, index))
-        end = next(ends, len(statement.tokens))
-        first, last = statement.tokens[start].end, statement.tokens[end - 1].end
-        text = b"%s %s AND (%s)%s" % (text[:first], condition, text[first:last], text[last:])
-    return text
+    edits: list[Edit] = []
+    start, end = 0, len(statement.tokens)
+    for index in (*statement.outermost(), end):
+        if start and (index == end or (index > start and ends_clause(statement, index))):
+            edits += [(start, start, b" %s AND (" % condition), (index, index, b")")]
+            check_size(len(edits) // 2 * len(condition))
+            start = 0
+        elif not start and statement.has_words(index, b"WHERE"):
+            start = index + 1
+    return statement.text_with(edits)
 
 
 def ends_clause(statement: Statement, index: int) -> bool:
@@ -121,15 +134,18 @@ def starts_settings(statement: Statement, index: int) -> bool:
     return assigns and statement.tokens[index + 1].kind is not TokenKind.MARK
 
 
+def own_settings(statement: Statement) -> Iterator[tuple[str, int]]:
+    """Yields each name in the statement's SETTINGS clauses, with the index of its value."""
+    in_clause = False
+    for index in statement.outermost():
+        if statement.tokens[index].word in (b"SETTINGS", b"AS", b"SELECT"):
+            in_clause = starts_settings(statement, index)
+        elif in_clause and statement.text_at(index) == b"=" and statement.text_at(index + 1):
+            yield unquote(statement.text_at(index - 1)).decode(errors="replace"), index + 1
+
+
 def with_local_sync(statement: Statement) -> Statement:
     """Lowers the values in a SETTINGS clause that would wait for every replica."""
-    clauses = (index for index in statement.outermost() if starts_settings(statement, index))
-    for index in range(next(clauses, len(statement.tokens)), len(statement.tokens)):
-        name, sign, value = (unquote(statement.text_at(index + each)) for each in range(3))
-        if (
-            name.decode(errors="replace") in SYNC_SETTINGS
-            and sign == b"="
-            and value in EVERY_REPLICA
-        ):
-            statement = statement.replace(index + 2, index + 3, b" 1")
-    return statement
+    values = (index for name, index in own_settings(statement) if name in SYNC_SETTINGS)
+    high = [index for index in values if unquote(statement.text_at(index)) in EVERY_REPLICA]
+    return statement.replace_all([(index, index + 1, b" 1") for index in high])

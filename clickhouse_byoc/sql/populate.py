@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 
-from clickhouse_byoc.sql.databases import sql_tuple
-from clickhouse_byoc.sql.statement import Statement, quote, unquote
+from clickhouse_byoc.sql.context import Table
+from clickhouse_byoc.sql.forms import Steps, select
+from clickhouse_byoc.sql.sources import catch_up
+from clickhouse_byoc.sql.statement import Statement
 
 AFTER_POPULATE = (b"AS", b"DEFINER", b"SQL", b"COMMENT")
 WAY_OUT = "Create the view without POPULATE, and then INSERT the earlier rows."
@@ -17,14 +20,7 @@ SOURCE_CHANGED = (
     "The view was not created, because a table that it reads changed during POPULATE, so rows could"
     f" be missing or be counted twice. Stop the inserts and try again. Or: {WAY_OUT}"
 )
-SOURCES = (
-    b"SELECT groupArray((database, name)) AS tables FROM system.tables"
-    b" WHERE startsWith(engine, 'Replicated') AND (%s)"
-)
-LAST_BLOCKS = (
-    b"SELECT toString(maxMap(map(concat(database, '.', table, '/', partition_id),"
-    b" max_block_number))) AS blocks FROM system.parts WHERE active AND (database, table) IN (%s)"
-)
+LAST_BLOCKS = b"maxMap(map(concat(database, '.', table, '/', partition_id), max_block_number))"
 """Each insert raises a number, and no merge does."""
 
 
@@ -51,25 +47,13 @@ class PopulatedView:
         rest = plain.source(self.name.stop, len(plain.tokens))
         return b"CREATE MATERIALIZED VIEW %s %s" % (name, rest)
 
-    @property
-    def sources_query(self) -> bytes:
-        """Finds the tables that its query may name, also with parameters. One too many is harmless.
-        The table of another view counts as that view."""
-        query = Statement.parse(self.statement.source(self.source, len(self.statement.tokens)))
-        words = {unquote(each.text) for each in query.tokens if each.word or each.text[0] in b'`"'}
-        names = sql_tuple(words).encode()[1:-1] + b"".join(
-            b", {%s:String}" % query.text_at(index + 1)
-            for index in range(len(query.tokens))
-            if query.text_at(index) == b"{" and query.has_words(index + 3, b"IDENTIFIER")
-        )
-        named = b"name IN (%s) AND database IN (currentDatabase(), %s)" % (names, names)
-        inner = b"SELECT concat('.inner_id.', toString(uuid)) FROM system.tables WHERE " + named
-        return SOURCES % (b"%s OR name IN (%s)" % (named, inner))
 
-
-def last_blocks_query(tables: list[list[str]]) -> bytes:
-    pairs = (b"(%s, %s)" % (quote(place.encode()), quote(name.encode())) for place, name in tables)
-    return LAST_BLOCKS % b", ".join([b"('', '')", *pairs])
+def read_last_blocks(tables: Sequence[Table]) -> Steps[object]:
+    """Its result changes with each insert into one of the tables, on any replica."""
+    yield from catch_up(tables)
+    pairs = b", ".join([b"('', '')", *(each.pair for each in tables)])
+    parts = b"system.parts WHERE active AND (database, table) IN (%s)" % pairs
+    return (yield from select(LAST_BLOCKS, parts))
 
 
 def populated_view(statement: Statement) -> PopulatedView | None:

@@ -6,10 +6,10 @@ does not know whether its database is shared.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from dataclasses import dataclass, field, replace
+from dataclasses import replace
 
 from clickhouse_byoc.sql.databases import database_statement
+from clickhouse_byoc.sql.forms import Form
 from clickhouse_byoc.sql.mutations import ends_clause
 from clickhouse_byoc.sql.statement import Statement, first_word
 from clickhouse_byoc.sql.topology import with_own_cluster
@@ -22,7 +22,7 @@ SCHEMA_VERBS = (
     b"TRUNCATE", b"DELETE", b"OPTIMIZE",
 )  # fmt: skip
 """Schema statements and mutations start with these words."""
-TRANSLATED_VERBS = (*SCHEMA_VERBS, b"SYSTEM", b"KILL")
+TRANSLATED_VERBS = (*SCHEMA_VERBS, b"UPDATE", b"SYSTEM", b"KILL")
 KINDS = (
     b"", b"Aggregating", b"Coalescing", b"Collapsing", b"Graphite", b"Replacing", b"Summing",
     b"VersionedCollapsing",
@@ -39,16 +39,6 @@ NO_EXPIRY = b", replicated_deduplication_window_seconds = 3000000000"
 """The window of an unreplicated table only counts inserts."""
 DISTRIBUTED_PROFILE = "distributed_tables"
 """Allows the engine Distributed. Replicas on which it would write rows twice do not have it."""
-
-
-@dataclass(frozen=True)
-class Form:
-    text: bytes
-    settings: Mapping[str, str] = field(default_factory=dict)
-
-    @property
-    def sent(self) -> bytes:
-        return self.text
 
 
 def next_form(form: Form, code: str) -> Form | None:

@@ -3,14 +3,23 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from bisect import bisect_right
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
+from functools import cached_property
+from itertools import accumulate
 
 from clickhouse_byoc.sql.lexer import Token, TokenKind, tokens
 
 DEPTH = {b"(": 1, b"[": 1, b"{": 1, b")": -1, b"]": -1, b"}": -1}
 ESCAPE = re.compile(rb"""\\x([0-9A-Fa-f]{2})|\\(.)|([`"'])\3""", re.DOTALL)
 CONTROL_CHARACTERS = dict(zip(b"abefnrtv0", b"\a\b\x1b\f\n\r\t\v\0", strict=True))
+TYPOGRAPHIC_QUOTES = ("\u2018".encode(), "\u201c".encode())
+SCALAR = rb"(?:-?[0-9]++(?:\.[0-9]++)?|'(?:[^'\\]++|\\.|'')*+')"
+LITERAL = rb"\s*+(?:%s|\((?:\s*+%s\s*+,?)++\))\s*+" % (SCALAR, SCALAR)
+LONG_LIST = re.compile(rb"(?:%s,){32,}+" % LITERAL, re.DOTALL)
+Edit = tuple[int, int, bytes]
+"""The arguments of `Statement.replace`."""
 
 
 @dataclass(frozen=True)
@@ -21,7 +30,7 @@ class Statement:
 
     @staticmethod
     def parse(text: bytes) -> Statement:
-        return Statement(text, tuple(significant_tokens(text)))
+        return Statement(text, tuple(compact_tokens(text)))
 
     def has_words(self, at: int, *words: bytes) -> bool:
         return tuple(each.word for each in self.tokens[at : at + len(words)]) == words
@@ -32,17 +41,22 @@ class Statement:
 
     def outermost(self) -> Iterator[int]:
         """Indexes of the tokens outside of all brackets."""
-        depth = 0
-        for index, token in enumerate(self.tokens):
-            depth += DEPTH.get(token.text, 0)
-            if not depth:
-                yield index
+        return iter(self._outermost)
+
+    @cached_property
+    def _outermost(self) -> Sequence[int]:
+        return [index for index, depth in enumerate(self.depths()) if not depth]
+
+    def depths(self) -> Iterator[int]:
+        """Yields the number of open brackets after each token."""
+        return accumulate(DEPTH.get(token.text, 0) for token in self.tokens)
 
     def after(self, index: int) -> int:
         """The index after this token, or after the brackets that it opens."""
         if DEPTH.get(self.text_at(index)) != 1:
             return index + 1
-        return next((each + 1 for each in self.outermost() if each > index), len(self.tokens))
+        closing = bisect_right(self._outermost, index)
+        return self._outermost[closing] + 1 if closing < len(self._outermost) else len(self.tokens)
 
     def end_of_name(self, start: int) -> int:
         """The index after the name of a table, which may have its database."""
@@ -50,15 +64,26 @@ class Statement:
         return self.after(end + 1) if self.text_at(end) == b"." else end
 
     def source(self, first: int, end: int) -> bytes:
-        return self.text[self.start_of(first) : self.tokens[end - 1].end]
+        end = min(end, len(self.tokens))
+        return self.text[self.start_of(first) : self.tokens[end - 1].end] if first < end else b""
 
     def start_of(self, index: int) -> int:
         return self.tokens[index].end - len(self.tokens[index].text)
 
     def replace(self, first: int, end: int, text: bytes) -> Statement:
         """Replaces these tokens and the blanks before them. With `first == end`, it inserts."""
-        start, stop = self.tokens[first - 1].end, self.tokens[end - 1].end
-        return Statement.parse(self.text[:start] + text + self.text[stop:])
+        return self.replace_all([(first, end, text)])
+
+    def replace_all(self, edits: Sequence[Edit]) -> Statement:
+        return Statement.parse(self.text_with(edits)) if edits else self
+
+    def text_with(self, edits: Iterable[Edit]) -> bytes:
+        """Applies the edits in one pass. They must be in order, and must not overlap."""
+        pieces, position = [], 0
+        for first, end, text in edits:
+            pieces += [self.text[position : self.tokens[first - 1].end], text]
+            position = self.tokens[end - 1].end
+        return b"".join([*pieces, self.text[position:]])
 
     def engine(self) -> range:
         """The tokens of `ENGINE = Name`, without arguments; empty if there is no such clause."""
@@ -81,6 +106,11 @@ class Statement:
             return self.replace(at, at + 5, b"")
         return self.replace(at + 1, at + 6, self.text_at(at + 5))
 
+    def find(self, *words: bytes) -> list[int]:
+        """Returns the indexes after each occurrence of these words outside of brackets."""
+        starts = (each for each in self._outermost if self.tokens[each].word == words[0])
+        return [each + len(words) for each in starts if self.has_words(each, *words)]
+
     def is_name(self, index: int) -> bool:
         """Checks whether a keyword is used as the name of a table or a database here."""
         before = self.text_at(index - 1).upper()
@@ -95,6 +125,17 @@ class Statement:
         return self
 
 
+def compact_tokens(text: bytes) -> Iterator[Token]:
+    """Yields the significant tokens, with one for a long list, such as the values after IN."""
+    rest = tokens(text)
+    while token := next(rest, None):
+        if token.kind is not TokenKind.BLANK:
+            yield token
+        if token.text in (b"(", b"[") and (values := LONG_LIST.match(text, token.end)):
+            yield Token(TokenKind.LIST, values[0], values.end())
+            rest = tokens(text, values.end())
+
+
 def significant_tokens(text: bytes) -> Iterator[Token]:
     return (each for each in tokens(text) if each.kind is not TokenKind.BLANK)
 
@@ -106,6 +147,8 @@ def first_word(text: bytes) -> bytes:
 
 def unquote(text: bytes) -> bytes:
     """The content of a quoted name or string; other text is returned unchanged."""
+    if text.startswith(TYPOGRAPHIC_QUOTES):
+        return text[3:-3]
     if text[:1] not in (b"`", b'"', b"'"):
         return text
 

@@ -6,7 +6,7 @@ Such tools connect to every host that is listed, and wait for replicas that slee
 from __future__ import annotations
 
 from clickhouse_byoc.sql.lexer import TokenKind
-from clickhouse_byoc.sql.statement import Statement, unquote
+from clickhouse_byoc.sql.statement import Edit, Statement, unquote
 
 VIEWS = {
     b"clusters": b"(SELECT * REPLACE ('localhost' AS host_name, '127.0.0.1' AS host_address,"
@@ -25,30 +25,36 @@ CLAUSES = frozenset(
 TAKE_CLUSTER = (b"DISTRIBUTED", b"CLUSTER", b"CLUSTERALLREPLICAS")
 
 
-def as_one_server(text: bytes) -> bytes:
+def as_one_server(typed: Statement) -> bytes:
     """Replaces the system tables that a query reads, and the names of clusters."""
-    statement = with_own_cluster(Statement.parse(text))
-    for index in reversed(range(1, len(statement.tokens) - 2)):
-        database, dot, name = (unquote(statement.text_at(index + each)) for each in range(3))
-        is_read = statement.tokens[index - 1].word in (b"FROM", b"JOIN")
-        if is_read and (database, dot) == (b"system", b".") and name in VIEWS:
+    statement = with_own_cluster(typed)
+    edits: list[Edit] = []
+    for index in range(1, len(statement.tokens) - 2):
+        if statement.text_at(index + 1) != b"." or unquote(statement.text_at(index)) != b"system":
+            continue
+        name = unquote(statement.text_at(index + 2))
+        if name in VIEWS and statement.text_at(index + 3) == b".":  # a column follows
+            edits.append((index, index + 2, b" "))
+        elif name in VIEWS and statement.tokens[index - 1].word in (b"FROM", b"JOIN"):
             following = statement.tokens[index + 3 : index + 4]
             has_alias = any(
                 t.kind is not TokenKind.MARK and t.word not in CLAUSES for t in following
             )
             alias = b"" if has_alias else b" AS " + name
-            statement = statement.replace(index, index + 3, b" " + VIEWS[name] + alias)
-    return statement.text
+            edits.append((index, index + 3, b" " + VIEWS[name] + alias))
+    return statement.text_with(edits)
 
 
 def with_own_cluster(statement: Statement) -> Statement:
     """ON CLUSTER accepts any name, so Distributed(name, ...) and cluster(name, ...) do too."""
-    for index in reversed(range(1, len(statement.tokens) - 3)):
+    edits: list[Edit] = []
+    for index in range(1, len(statement.tokens) - 3):
+        if statement.tokens[index].word not in TAKE_CLUSTER:
+            continue
         before = statement.text_at(index - 1).upper()
         is_call = statement.text_at(index + 1) == b"(" and statement.text_at(index + 3) == b","
         is_table = before in (b"ENGINE", b"=", b"FROM", b"JOIN", b"AS")
         name = unquote(statement.text_at(index + 2))
-        is_known = name == b"default" or name.startswith(b"all_groups.")
-        if statement.tokens[index].word in TAKE_CLUSTER and is_call and is_table and not is_known:
-            statement = statement.replace(index + 2, index + 3, b"'default'")
-    return statement
+        if is_call and is_table and name != b"default" and not name.startswith(b"all_groups."):
+            edits.append((index + 2, index + 3, b"'default'"))
+    return statement.replace_all(edits)

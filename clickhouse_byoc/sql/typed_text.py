@@ -1,8 +1,9 @@
 """Puts the statement that a client has sent into the query log, beside its translation.
 
-All requests for one statement have the same mark in their Referer header, which the log keeps. The
-first one has the typed text, and the last one the result that the client got. The text is sent as
-`EXPLAIN AST`, which runs nothing, because the server hides secrets only in queries that it parses.
+All requests for one statement have the same mark, which the log keeps: as their Referer, or as
+the OS user of a native query. The first one has the typed text, and the last one the result that
+the client got. The text is sent as `EXPLAIN AST`, which runs nothing. That checks its syntax, and
+the server hides secrets only in queries that it parses.
 """
 
 from __future__ import annotations
@@ -10,7 +11,7 @@ from __future__ import annotations
 import uuid
 
 from clickhouse_byoc.contract.ingress import HELPER_QUERY
-from clickhouse_byoc.sql.refusals import Form
+from clickhouse_byoc.sql.forms import Record
 
 MARK_PREFIX = "byoc-statement-"
 RECORD_PREFIX = f"{HELPER_QUERY}record-"
@@ -21,10 +22,14 @@ def new_mark() -> str:
     return f"{MARK_PREFIX}{uuid.uuid4()}"
 
 
-def text_record(typed: bytes) -> Form:
-    return Form(b"EXPLAIN AST " + typed, {"query_id": f"{RECORD_PREFIX}{uuid.uuid4()}"})
+def helper_id() -> str:
+    return f"{HELPER_QUERY}{uuid.uuid4()}"
 
 
-def result_record(code: str) -> Form:
+def text_record(typed: bytes) -> Record:
+    return Record(b"EXPLAIN AST " + typed, {"query_id": f"{RECORD_PREFIX}{uuid.uuid4()}"})
+
+
+def result_record(code: str) -> Record:
     """For a result other than that of the last request, as after the cleanup of a failed step."""
-    return Form(b"SELECT 1", {"query_id": f"{RECORD_PREFIX}{uuid.uuid4()}:{code}"})
+    return Record(b"SELECT 1", {"query_id": f"{RECORD_PREFIX}{uuid.uuid4()}:{code}"})

@@ -46,6 +46,7 @@ POLL_INTERVAL_S = 1
 SERVER_DEFAULTS = {
     "allow_introspection_functions": "0",
     "implicit_select": "0",
+    "mutations_sync": "0",
     "storage_file_read_method": "pread",
 }
 ACCESS_DEFAULTS = {

@@ -9,7 +9,6 @@ import zlib
 from functools import partial
 from tempfile import TemporaryDirectory
 
-import httpx
 import lz4.frame
 import pytest
 import zstandard
@@ -23,10 +22,12 @@ from clickhouse_byoc.ingress.translator.attaching import (
     check_current,
     detached_versions,
 )
-from clickhouse_byoc.ingress.translator.client import EXCEPTION_CODE, Client, StatementError
-from clickhouse_byoc.ingress.translator.compression import decompress
+from clickhouse_byoc.ingress.translator.compression import OWN_FRAMES, decompress
 from clickhouse_byoc.ingress.translator.server import Translator
-from clickhouse_byoc.ingress.translator.syncing import Table
+from clickhouse_byoc.sql.context import Table
+from clickhouse_byoc.sql.forms import StepError, failure
+from tests.ingress.fake_replica import own_frame
+from tests.sql.fake_server import run_steps
 
 TEXT = b"DROP TABLE t" + b" " * 5000
 ROOM = 8 << 20
@@ -53,6 +54,13 @@ def test_only_one_whole_frame_of_limited_size_is_read(encoding, compress):
     assert decompress(encoding, body, ROOM) == TEXT
     for other in (body[:-1], body + body, body + b"x", b"", TEXT, compress(bytes(ROOM + 1))):
         assert decompress(encoding, other, ROOM) is None
+
+
+def test_the_frames_of_clickhouse_are_read_if_they_are_whole_and_of_limited_size():
+    body = own_frame(TEXT[:5]) + own_frame(TEXT[5:])
+    assert decompress(OWN_FRAMES, body, len(TEXT)) == TEXT
+    for other in (body[:-1], body + body, body + b"x", b"", TEXT, bytes(25)):
+        assert decompress(OWN_FRAMES, other, len(TEXT)) is None
 
 
 @pytest.mark.parametrize("turns", range(8))
@@ -90,20 +98,14 @@ def test_nothing_is_logged_if_a_native_client_closes_while_the_translator_stops(
 
 def test_only_a_missing_grant_lets_an_attach_skip_the_comparison_of_detached_data():
     def read(code: str) -> object:
-        def fail(request: httpx.Request) -> httpx.Response:
-            if not code:
-                raise httpx.ConnectError("refused")
-            body = httpx.ByteStream(f"Code: {code}. DB::Exception: the reason".encode())
-            return httpx.Response(500, headers={EXCEPTION_CODE: code}, stream=body)
-
-        client = Client(transport=httpx.MockTransport(fail), address="a", headers=[], parameters=[])
-        return asyncio.run(detached_versions(client, "b", [Table(database="d", name="t")]))
+        steps = detached_versions([Table(database="d", name="t")])
+        return run_steps(steps, lambda _: failure(code, "the reason").reply)
 
     assert read("497") == {}
-    for code, cause in (("241", "the reason"), ("", "The connection to the replica at b failed")):
-        with pytest.raises(StatementError) as raised:
+    for code in ("241", "210"):
+        with pytest.raises(StepError) as raised:
             read(code)
-        assert f"Repeat the statement. The cause is: {cause}" in raised.value.answer.text
+        assert "Repeat the statement. The cause is: the reason" in raised.value.reply.text
 
 
 def test_an_attach_names_the_replica_whose_detached_data_the_clients_replica_lacks():
@@ -112,10 +114,10 @@ def test_an_attach_names_the_replica_whose_detached_data_the_clients_replica_lac
     others = [(other, {june: 5, july: 2})]
     check_current({june: 5}, others)
     check_attached({june: 5}, {}, others)
-    with pytest.raises(StatementError) as outdated:
+    with pytest.raises(StepError) as outdated:
         check_current({june: 4}, others)
-    assert "(partition IDs 6)" in outdated.value.answer.text
-    with pytest.raises(StatementError) as missing:
+    assert "(partition IDs 6)" in outdated.value.reply.text
+    with pytest.raises(StepError) as missing:
         check_attached({june: 5}, {june: 5}, others)
-    assert "(partition IDs 7)" in missing.value.answer.text
-    assert "`byoc sql s --replica k3x`" in missing.value.answer.text
+    assert "(partition IDs 7)" in missing.value.reply.text
+    assert "`byoc sql s --replica k3x`" in missing.value.reply.text

@@ -22,6 +22,10 @@ CASES = {
     "ALTER TABLE t MODIFY TTL day + 1 DELETE WHERE x = 1": (False, False),
     "ALTER TABLE d.t ON CLUSTER '{cluster}' UPDATE a = 1, b = 2 WHERE 1": (True, False),
     "ALTER TABLE t MATERIALIZE INDEX i, DELETE WHERE 1": (True, False),
+    "DELETE FROM t WHERE id IN {ids:Array(UInt32)} OR id IN ({id:UInt8})": (True, False),
+    "DELETE FROM t WHERE id IN {ids:Identifier}": (True, True),
+    "DELETE FROM t WHERE id IN (d.s)": (True, True),
+    "DELETE FROM t WHERE id IN (a, b) OR id IN (toUInt8(1)) OR id IN (NULL)": (True, False),
     "ALTER TABLE t": (False, False),
     "DROP TABLE t": (False, False),
 }

@@ -2,11 +2,11 @@
 
 import pytest
 
+from clickhouse_byoc.sql.forms import Form
 from clickhouse_byoc.sql.refusals import (
     BAD_ARGUMENTS,
     INCORRECT_QUERY,
     UNKNOWN_STORAGE,
-    Form,
     next_form,
 )
 from clickhouse_byoc.sql.topology import as_one_server
@@ -91,4 +91,4 @@ def test_a_distributed_table_is_tried_once_more():
 
 def test_a_query_of_system_tables_may_name_any_cluster():
     query = b"SELECT count(*) FROM clusterAllReplicas('%s', system.tables) WHERE name = 'cluster'"
-    assert as_one_server(query % b"cluster") == query % b"default"
+    assert as_one_server(Statement.parse(query % b"cluster")) == query % b"default"

@@ -104,17 +104,23 @@ def send_sql(
         from clickhouse_byoc.operations.cluster import SERVICE
         from clickhouse_byoc.operations.existing_objects import existing_object
         from clickhouse_byoc.operations.sql.target import client_for, find_target, replica_target
+        from clickhouse_byoc.sql.recognition import needs_steps
 
         view = serving_state(existing_object(cluster, SERVICE, service, namespace))
         secret = partial(password, cluster, view, user)
         if replica is None:
             database = database or "default"
-            target = find_target(
-                cluster, view, user, secret, direct=direct, stay=len(statements) > 1
-            )
+            stay = len(statements) > 1 or any(needs_steps(each.text) for each in statements)
+            target = find_target(cluster, view, user, secret, direct=direct, stay=stay)
         else:  # a replica that is being removed may have dropped `default`
             target = replica_target(cluster, view, replica, user, secret, direct=direct)
         with client_for(cluster, target) as client:
             send_all(
-                client, target, statements, source, database=database, output_format=output_format
+                client,
+                target,
+                statements,
+                source,
+                database=database,
+                output_format=output_format,
+                may_lag=replica is not None,
             )

@@ -30,7 +30,7 @@ CHUNK_BYTES = 1 << 16
 @dataclass(frozen=True, kw_only=True)
 class Request:
     statement: bytes
-    parameters: Mapping[str, str]
+    parameters: Mapping[str, str | list[str]]
     """Database and session."""
     format: str | None = None
     rows: Iterator[bytes] | None = None
@@ -75,7 +75,7 @@ def send(client: httpx.Client, target: Target, request: Request) -> None:
         say(f"{rows} in {duration(time.monotonic() - started_s)}")
 
 
-def parameters(request: Request, query_id: str, *, table: bool) -> dict[str, str]:
+def parameters(request: Request, query_id: str, *, table: bool) -> dict[str, str | list[str]]:
     asked = request.format or (TABLE_FORMAT if table else PIPE_FORMAT)
     return {**request.parameters, "default_format": asked, "query_id": query_id}
 

@@ -4,20 +4,17 @@ from __future__ import annotations
 
 import re
 import uuid
-from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field, replace
-from functools import partial
 from typing import TYPE_CHECKING
 
 from clickhouse_byoc.cli.errors import CliError
 from clickhouse_byoc.cli.output import say
 from clickhouse_byoc.cli.sql.request import Request, send
-from clickhouse_byoc.operations.sql.steps import WHOLE_ANSWER, reply_of
-from clickhouse_byoc.sql.refusals import SCHEMA_VERBS, Form, next_form
+from clickhouse_byoc.sql.forms import StepError
+from clickhouse_byoc.sql.recognition import needs_steps
+from clickhouse_byoc.sql.refusals import next_form
 from clickhouse_byoc.sql.script import Rows, Statement
 from clickhouse_byoc.sql.statement import first_word
-from clickhouse_byoc.sql.steps import REFUSALS, Reply, Steps, first_form, run_steps, steps_for
-from clickhouse_byoc.sql.typed_text import new_mark
 
 if TYPE_CHECKING:
     import httpx
@@ -58,6 +55,7 @@ def send_all(
     *,
     database: str | None,
     output_format: str | None,
+    may_lag: bool = False,
 ) -> None:
     """Stops at the first statement that fails."""
     session = Session(database=database, statements=len(statements))
@@ -70,7 +68,7 @@ def send_all(
                 rows=source.rows_for(statement),
                 expects_rows=statement.rows is not Rows.NONE,
             )
-            send_replicating(client, target, request)
+            send_replicating(client, target, request, may_lag=may_lag)
             if first_word(statement.text) == b"USE":  # the parameter would override it
                 session = replace(session, database=None)
         except CliError as error:
@@ -82,54 +80,34 @@ def send_all(
             raise
 
 
-def send_replicating(client: httpx.Client, target: Target, request: Request) -> None:
-    """Sends a schema statement again, in another form, if a Replicated database refuses it. Its
-    session stays open for that, and expires later."""
-    if first_word(request.statement) not in SCHEMA_VERBS:
+def send_replicating(
+    client: httpx.Client, target: Target, request: Request, *, may_lag: bool = False
+) -> None:
+    """Translates a schema statement, whose session stays open for that and expires later. An INSERT
+    first waits for the rows that it reads, unless the replica `may_lag`."""
+    if not needs_steps(request.statement):
         send(client, target, request)
         return
-    from clickhouse_byoc.operations.sql.reading import connection_errors
+    from clickhouse_byoc.operations.sql.steps import StepSender
 
-    target = replace(target, mark=new_mark())
     still_open = {key: value for key, value in request.parameters.items() if key != "close_session"}
-    step = partial(send_step, client, target, still_open)
-    with connection_errors():
-        first = first_form(request.statement, step)
-    if not isinstance(first, Form):
-        send_steps(first, step)
-        return
-    form: Form | None = first
+    sender = StepSender(client=client, target=target, parameters=still_open, may_lag=may_lag)
+    try:
+        form = sender.prepare(request.statement)
+    except StepError as error:
+        raise CliError(error.reply.text) from None
     while form:
-        parameters = {**still_open, **form.settings}
+        parameters = sender.parameters_for(form)
         try:
-            send(client, target, replace(request, statement=form.text, parameters=parameters))
+            send(
+                client, sender.target, replace(request, statement=form.text, parameters=parameters)
+            )
             return
         except CliError as error:
             code = re.match(r"Code: (\d+)", error.problem)
-            if code and code[1] in REFUSALS and (steps := steps_for(form.text)):
-                send_steps(steps, step)
-                return
             form = next_form(form, code[1]) if code else None
             if form is None:
                 raise
-
-
-def send_step(
-    client: httpx.Client, target: Target, parameters: Mapping[str, str], form: Form
-) -> Reply:
-    chosen = {**parameters, **form.settings, **WHOLE_ANSWER}
-    return reply_of(
-        client.post(target.base, params=chosen, headers=target.headers(), content=form.sent)
-    )
-
-
-def send_steps(steps: Steps, step: Callable[[Form], Reply]) -> None:
-    from clickhouse_byoc.operations.sql.reading import connection_errors
-
-    with connection_errors():
-        reply = run_steps(steps, step)
-    if reply.code:
-        raise CliError(reply.text)
 
 
 def place(statements: list[Statement], number: int) -> str:

@@ -9,23 +9,23 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
-from clickhouse_byoc.ingress.directory import Directory, Replica
-from clickhouse_byoc.ingress.translator.client import ACCESS_DENIED, Client, refusal
-from clickhouse_byoc.ingress.translator.syncing import Table, writers
-from clickhouse_byoc.sql.refusals import NETWORK_ERROR
-from clickhouse_byoc.warehouses.server.statements import literal
+from clickhouse_byoc.ingress.directory import Replica
+from clickhouse_byoc.ingress.translator.client import Client
+from clickhouse_byoc.sql.context import Table
+from clickhouse_byoc.sql.forms import ACCESS_DENIED, StepError, Steps, failure, select_rows
 
 NO_SUCH_DATA_PART = "232"
 NOT_COMPARED = (
     "The detached data of the replicas could not be compared, so the partition may still be"
     " detached. Repeat the statement. The cause is: "
 )
-DETACHED = """
-SELECT partition_id, max(greatest(max_block_number, toInt64OrZero(splitByChar('_', name)[5])))
+DETACHED = b"""(
+SELECT partition_id,
+    max(greatest(max_block_number, toInt64OrZero(splitByChar('_', name)[5]))) AS version
 FROM system.detached_parts
-WHERE (database, table, reason) = ({}, {}, '') AND max_block_number IS NOT NULL
+WHERE (database, table) = %s AND reason = '' AND max_block_number IS NOT NULL
 GROUP BY partition_id
-"""
+)"""
 Versions = Mapping[tuple[Table, str], int]
 """Maps each detached partition to the block number of its last insert or mutation."""
 Holders = Sequence[tuple[Replica, Versions]]
@@ -33,41 +33,40 @@ Holders = Sequence[tuple[Replica, Versions]]
 
 
 def check_current(own: Versions, others: Holders) -> None:
-    """Raises StatementError if another replica has newer detached data."""
+    """Raises StepError if another replica has newer detached data."""
     for other, theirs in others:
         if newer := {key[1] for key, version in own.items() if theirs.get(key, -1) > version}:
-            raise refusal(NO_SUCH_DATA_PART, explain(other, newer))
+            raise failure(NO_SUCH_DATA_PART, explain(other, newer))
 
 
 def check_attached(before: Versions, after: Versions, others: Holders) -> None:
-    """Raises StatementError if the statement attached nothing on the client's replica, while
+    """Raises StepError if the statement attached nothing on the client's replica, while
     another replica has other detached partitions."""
     if before != after:
         return
     for other, theirs in others:
         if elsewhere := {key[1] for key in theirs if key not in before}:
-            raise refusal(NO_SUCH_DATA_PART, explain(other, elsewhere))
+            raise failure(NO_SUCH_DATA_PART, explain(other, elsewhere))
 
 
-async def find_holders(client: Client, directory: Directory, tables: Sequence[Table]) -> Holders:
+async def find_holders(client: Client, tables: Sequence[Table]) -> Holders:
     return [
-        (other, await detached_versions(client, other.address, tables))
-        for other in writers(client, directory)
+        (other, await client.ask_replica(other, detached_versions(tables)))
+        for other in client.other_writers()
     ]
 
 
-async def detached_versions(client: Client, address: str, tables: Sequence[Table]) -> Versions:
-    """Omits tables whose detached parts the user may not see. Raises StatementError on any other
-    error, because the checks would pass without the answer."""
+def detached_versions(tables: Sequence[Table]) -> Steps[Versions]:
+    """Omits tables whose detached parts the user may not see. Raises StepError on any other error,
+    because the checks would pass without the answer."""
     found = {}
     for table in tables:
-        query = DETACHED.format(literal(table.database), literal(table.name))
-        answer = await client.ask(address, query, {})
-        if answer.ok:
-            for partition, version in map(str.split, answer.text.splitlines()):
-                found[table, partition] = int(version)
-        elif answer.code != ACCESS_DENIED:
-            raise refusal(answer.code or NETWORK_ERROR, NOT_COMPARED + answer.reason, answer.status)
+        try:
+            rows = yield from select_rows(DETACHED % table.pair, b"partition_id", b"version")
+            found.update({(table, partition): int(version) for partition, version in rows})
+        except StepError as error:
+            if error.reply.code != ACCESS_DENIED:
+                raise failure(error.reply.code, NOT_COMPARED + error.reply.reason) from None
     return found
 
 

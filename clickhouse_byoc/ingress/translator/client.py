@@ -1,211 +1,261 @@
-"""Sends queries to replicas over HTTP, as the user who sent a statement."""
+"""One statement of a client: its context, and the requests that are sent for it as that user."""
 
 from __future__ import annotations
 
-import json
-import uuid
-from collections.abc import Mapping, Sequence
+import asyncio
+import time
+from collections.abc import Awaitable, Callable, Collection, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field, replace
-from typing import Any
-from urllib.parse import urlencode
+from functools import partial
+from typing import Protocol
 
-import httpx
-
-from clickhouse_byoc.contract.ingress import HELPER_QUERY, MARK_HEADER
-from clickhouse_byoc.contract.ports import HTTP_PORT
-from clickhouse_byoc.sql.mutations import SYNC_SETTINGS
-from clickhouse_byoc.sql.refusals import EXCEPTION_CODE, NETWORK_ERROR, Form
+from clickhouse_byoc.ingress.directory import Directory, Replica
+from clickhouse_byoc.ingress.translator.answers import Answer, no_answer
+from clickhouse_byoc.ingress.translator.http_session import CONNECT_TIMEOUT_S, HttpSession
+from clickhouse_byoc.ingress.translator.resources import Share, compute
+from clickhouse_byoc.sql.context import Context, read_context
+from clickhouse_byoc.sql.forms import (
+    CANCELLED,
+    QUESTION_TIMEOUT_S,
+    Copy,
+    Form,
+    Page,
+    Pause,
+    Record,
+    Reply,
+    Result,
+    StepError,
+    Steps,
+    Wait,
+    failure,
+)
+from clickhouse_byoc.sql.limits import parse_within_limits
+from clickhouse_byoc.sql.refusals import NETWORK_ERROR
+from clickhouse_byoc.sql.statement import Statement
 from clickhouse_byoc.sql.typed_text import new_mark, result_record, text_record
 
-Pairs = Sequence[tuple[bytes, bytes]]
-DISPLAY_NAME = "X-ClickHouse-Server-Display-Name"
-LOGIN_HEADERS = (b"authorization", b"x-clickhouse-user", b"x-clickhouse-key", b"x-clickhouse-quota")
-LOGIN_PARAMETERS = (b"user", b"password", b"quota_key", b"role")
-SESSION_HEADERS = (b"x-clickhouse-database",)
-SESSION_PARAMETERS = (
-    b"database",
-    b"session_id",
-    b"session_timeout",
-    b"session_check",
-    b"profile",
-    *map(str.encode, SYNC_SETTINGS),
-)
-TIMEOUTS = httpx.Timeout(None, connect=5).as_dict()
-ACCESS_DENIED = "497"
 NOT_ADMITTED = ("192", "193", "194", "516", NETWORK_ERROR)
 """After these errors, another request would fail in the same way."""
-COMPRESSION = (b"accept-encoding", b"compress", b"enable_http_compression")
+PAUSE_S = 0.5
+PING_S, SILENCE_TIMEOUT_S = 10, 60
+PING_TIMEOUT_S = CONNECT_TIMEOUT_S - 1
+DIRECTORY_TIMEOUT_S = 10
 
 
-@dataclass(frozen=True, kw_only=True)
-class Answer:
-    status: int
-    headers: httpx.Headers
-    body: bytes
-    """The body as the server sent it, possibly compressed."""
-
-    @property
-    def ok(self) -> bool:
-        return self.status == httpx.codes.OK and not self.code
-
-    @property
-    def code(self) -> str:
-        return str(self.headers.get(EXCEPTION_CODE, ""))
-
-    @property
-    def text(self) -> str:
-        return self.body.decode(errors="replace").strip()
-
-    @property
-    def reason(self) -> str:
-        return self.text.partition("DB::Exception: ")[2] or self.text
-
-
-SUCCESS = Answer(status=httpx.codes.OK, headers=httpx.Headers(), body=b"")
-
-
-class StatementError(Exception):
-    """The client gets this answer."""
-
-    def __init__(self, answer: Answer) -> None:
-        super().__init__(answer.code)
-        self.answer = answer
-
-
-def refusal(code: str, message: str, status: int = httpx.codes.BAD_REQUEST) -> StatementError:
-    """Builds an error in the server's format, which clients parse."""
-    headers = httpx.Headers({EXCEPTION_CODE: code, "Content-Type": "text/plain; charset=UTF-8"})
-    body = f"Code: {code}. DB::Exception: {message}\n".encode()
-    return StatementError(Answer(status=status, headers=headers, body=body))
+class Session(Protocol):
+    async def send(
+        self, form: Form, mark: str = "", cancel: asyncio.Event | None = None
+    ) -> Answer: ...
 
 
 @dataclass(kw_only=True)
 class Trail:
-    """What the query log has of one statement of a client."""
+    """What has happened to the statement so far."""
 
-    typed: bytes
+    typed: bytes = b""
+    names: Collection[bytes] = ()
+    """Everything in it that may be the name of a database."""
     mark: str = field(default_factory=new_mark)
     last_code: str | None = None
     """Of the last request that has the mark. None before the first."""
+    started_s: float = field(default_factory=time.monotonic)
+    lagging: dict[str, str] = field(default_factory=dict)
+    """Serving replicas on which it has not taken effect, each with the reason."""
 
 
-@dataclass(kw_only=True)
+@dataclass(frozen=True, kw_only=True)
 class Client:
-    transport: httpx.AsyncBaseTransport
-    address: str
-    """Address of the client's replica, or of the service while it sleeps."""
-    headers: Pairs
-    """Names are in lower case."""
-    parameters: Pairs
-    attachment: bytes | None = None
-    """A request body that is not the statement, such as external tables."""
-    trail: Trail | None = None
-    replica: str = field(default="", init=False)
-    """Name of the replica that answered."""
+    session: Session
+    http: HttpSession
+    """The session of an HTTP client. For both protocols, it leads to the other replicas."""
+    directory: Directory
+    replica: Replica
+    context: Context
+    share: Share
+    settings: Mapping[str, str] = field(default_factory=dict)
+    """These override the client's own."""
+    cancel: asyncio.Event = field(default_factory=asyncio.Event)
+    trail: Trail = field(default_factory=Trail)
 
-    @property
-    def query_parameters(self) -> Pairs:
-        return [pair for pair in self.parameters if pair[0].startswith(b"param_")]
+    def with_settings(self, settings: Mapping[str, str]) -> Client:
+        return replace(self, settings={**self.settings, **settings})
 
-    def uncompressed(self, settings: Mapping[str, str]) -> Client:
-        """Adds these settings, for a statement whose errors the translator has to read."""
-        chosen = {name.encode(): value.encode() for name, value in settings.items()}
-        kept = [pair for pair in self.parameters if pair[0] not in (*COMPRESSION, *chosen)]
-        headers = [pair for pair in self.headers if pair[0] not in COMPRESSION]
-        return replace(self, headers=headers, parameters=[*kept, *chosen.items()])
+    async def parse(self, text: bytes) -> Statement:
+        parse = partial(parse_within_limits, text, self.context.max_query_size)
+        statement = await compute(text, parse)
+        self.share.reserve(len(text), len(statement.tokens))
+        return statement
 
-    def on_replica(self, address: str, database: str) -> Client:
-        """Returns a client with the same user and settings, outside of the session."""
-        plain = self.uncompressed({"database": database})
-        kept = [p for p in plain.parameters if not p[0].startswith((b"session_", b"query_id"))]
-        headers = [pair for pair in plain.headers if pair[0] not in SESSION_HEADERS]
-        parameters = [*kept, helper_id()]
-        return replace(plain, address=address, headers=headers, parameters=parameters, trail=None)
+    async def check_syntax(self) -> None:
+        """Also puts the typed text into the query log, unless it is there."""
+        if self.trail.last_code is None:
+            self.trail.last_code = "unfinished"
+            answer = await self.watch(
+                self.session.send(text_record(self.trail.typed), self.trail.mark)
+            )
+            if not answer.ok:
+                raise StepError(answer.reply)
 
     async def run(self, form: Form) -> Answer:
         """Runs the client's own statement, or a translation of it."""
-        trail = self.trail
-        if trail and trail.last_code is None and form.text != trail.typed:
-            await self.send(text_record(trail.typed))
-        answer = await self.send(form)
-        if trail:
-            trail.last_code = answer.code
+        is_typed = form.text == self.trail.typed
+        if not is_typed:
+            await self.check_syntax()
+        self.check_cancel()
+        form = replace(form, settings={**self.settings, **form.settings})
+        cancel = self.cancel if is_typed or isinstance(form, Copy) else None
+        answer = await self.watch(self.session.send(form, self.trail.mark, cancel))
+        self.trail.last_code = answer.code
         return answer
 
     async def record_result(self, answer: Answer) -> None:
-        """Adds it to the query log, unless the last request has had the same result."""
-        if self.trail is None or answer.code in (self.trail.last_code, *NOT_ADMITTED):
-            return
-        if self.trail.last_code is None:
-            await self.send(text_record(self.trail.typed))
-        await self.send(result_record(answer.code))
+        """Adds it to the query log, unless the last request has had the same result. The result
+        stands also if the log does not take it."""
+        if answer.code not in (self.trail.last_code, *NOT_ADMITTED):
+            with suppress(StepError):
+                await self.check_syntax()
+            await self.watch(self.session.send(result_record(answer.code), self.trail.mark))
 
-    async def send(self, form: Form) -> Answer:
-        """Sends it with all headers and parameters of the client."""
-        headers = self.headers
-        if self.trail:
-            others = [pair for pair in headers if pair[0] != MARK_HEADER]
-            headers = [*others, (MARK_HEADER, self.trail.mark.encode())]
-        chosen = {name.encode(): value.encode() for name, value in form.settings.items()}
-        chosen[b"wait_end_of_query"] = b"1"  # so that the status and the headers show each error
-        parameters = [pair for pair in self.parameters if pair[0] not in chosen] + [*chosen.items()]
-        if self.attachment is None:
-            answer = await self.post(self.address, headers, parameters, form.text)
-        else:
-            parameters.append((b"query", form.text))
-            answer = await self.post(self.address, headers, parameters, self.attachment)
-        self.replica = answer.headers.get(DISPLAY_NAME, self.replica)
-        return answer
+    async def ask(self, steps: Steps[Result]) -> Result:
+        """Runs steps that change nothing, on the client's replica."""
+        return await drive(steps, self.reply_to, self.trail.typed)
 
-    async def rows(self, query: bytes) -> list[dict[str, Any]]:
-        """Runs our query in the client's session, with its query parameters."""
-        headers = filter_pairs(self.headers, LOGIN_HEADERS + SESSION_HEADERS)
-        parameters = filter_pairs(self.parameters, LOGIN_PARAMETERS + SESSION_PARAMETERS)
-        parameters += self.query_parameters
-        body = query + b" FORMAT JSONEachRow"
-        answer = await self.post(self.address, headers, [*parameters, helper_id()], body)
-        if not answer.ok:
-            raise StatementError(answer)
-        self.replica = answer.headers.get(DISPLAY_NAME, self.replica)
-        return [json.loads(line) for line in answer.text.split("\n") if line]
+    async def reply_to(self, form: Form) -> Reply:
+        if isinstance(form, Pause):
+            await self.pause(float(form.text))
+            return Reply()
+        if isinstance(form, Wait):
+            outside = self.http.on_replica(self.http.address)
+            return (await self.wait_for(outside.send(form))).reply
+        return (await self.watch(self.session.send(form))).reply
 
-    async def ask(self, address: str, query: str, settings: Mapping[str, int]) -> Answer:
-        """Runs our query on any replica, outside of the client's session."""
-        parameters = [
-            *filter_pairs(self.parameters, LOGIN_PARAMETERS),
-            *self.query_parameters,
-            helper_id(),
-        ]
-        parameters += [(name.encode(), b"%d" % value) for name, value in settings.items()]
-        headers = filter_pairs(self.headers, LOGIN_HEADERS)
-        return await self.post(address, headers, parameters, query.encode())
+    async def ask_replica(self, replica: Replica, steps: Steps[Result]) -> Result:
+        """Runs steps that change nothing, outside of the session. They name their tables in full,
+        because the statement may have dropped its current database."""
 
-    async def post(self, address: str, headers: Pairs, parameters: Pairs, body: bytes) -> Answer:
-        request = httpx.Request(
-            "POST",
-            httpx.URL(scheme="http", host=address, port=HTTP_PORT),
-            headers=headers,
-            content=body,
-            extensions={"target": f"/?{urlencode(parameters)}".encode(), "timeout": TIMEOUTS},
-        )
+        async def reply_to(form: Form) -> Reply:
+            if isinstance(form, Pause):
+                return await asyncio.sleep(float(form.text), Reply())
+            form = replace(form, settings={**form.settings, "database": "system"})
+            sent = self.http.on_replica(replica.address).send(form)
+            return (await self.watch(sent, replica.address)).reply
+
+        return await drive(steps, reply_to)
+
+    async def wait_for(self, work: Awaitable[Result]) -> Result:
+        """Awaits work outside of the session. Raises StepError if the statement is cancelled."""
+        task = asyncio.ensure_future(work)
         try:
-            response = await self.transport.handle_async_request(request)
-            content = b"".join([chunk async for chunk in response.aiter_raw()])
-        except httpx.HTTPError as error:
-            message = f"The connection to the replica at {address} failed ({type(error).__name__})."
-            return refusal(NETWORK_ERROR, message, httpx.codes.BAD_GATEWAY).answer
-        return Answer(status=response.status_code, headers=response.headers, body=content)
+            await asyncio.wait([task], timeout=PAUSE_S)
+            while not task.done():
+                await self.pause(PAUSE_S)
+            return task.result()
+        finally:
+            task.cancel()
+            await asyncio.gather(task, return_exceptions=True)
+
+    async def pause(self, seconds: float) -> None:
+        """Sleeps on the server, under the statement's id. So its session does not expire, and KILL
+        QUERY finds it. If the session is lost, the next step fails."""
+        self.check_cancel()
+        text = b"SELECT sleep(%g) -- the statement waits for replication" % seconds
+        end_s = time.monotonic() + seconds
+        answer = await self.watch(self.session.send(Record(text, {"log_queries": "0"})))
+        if answer.code == CANCELLED.code:
+            self.cancel.set()
+        self.check_cancel()
+        await asyncio.sleep(end_s - time.monotonic())
+
+    def check_cancel(self) -> None:
+        if self.cancel.is_set():
+            raise StepError(CANCELLED)
+
+    async def watch(self, request: Awaitable[Result], address: str = "") -> Result | Answer:
+        """A statement may run for hours, but only while its replica answers pings."""
+        task, heard_s = asyncio.ensure_future(request), time.monotonic()
+        address = address or self.http.address
+        try:
+            while not (await asyncio.wait([task], timeout=PING_S))[0]:
+                if time.monotonic() - heard_s > SILENCE_TIMEOUT_S:
+                    return no_answer(address, "it does not respond; the request may still run")
+                if all(r.address != address for r in self.directory.warehouse_of(self.replica)):
+                    continue  # its pod is gone
+                with suppress(TimeoutError):
+                    ping = self.http.on_replica(address).send(Page(b"/ping"))
+                    await asyncio.wait_for(ping, PING_TIMEOUT_S)  # a server that drains refuses it
+                    heard_s = time.monotonic()
+            return task.result()
+        finally:
+            task.cancel()
+
+    def other_replicas(self) -> Sequence[Replica]:
+        """Returns the other serving replicas of the warehouse."""
+        replicas = self.directory.warehouse_of(self.replica)
+        return [each for each in replicas if each.serving and each.name != self.replica.name]
+
+    def other_writers(self) -> Sequence[Replica]:
+        return [each for each in self.other_replicas() if not each.read_only]
 
 
-def new_transport() -> httpx.AsyncBaseTransport:
-    """Keeps no connections: a stopping server would wait for them."""
-    limits = httpx.Limits(max_connections=None, max_keepalive_connections=0)
-    return httpx.AsyncHTTPTransport(limits=limits, verify=False)  # it speaks no TLS
+async def log_in(
+    session: Session, http: HttpSession, directory: Directory, share: Share
+) -> Client | Answer:
+    """Fixes the context of a statement. If that fails, it returns the answer for the client."""
+    answer = Answer()
+
+    async def reply_to(form: Form) -> Reply:
+        nonlocal answer
+        answer = await asyncio.wait_for(session.send(form), QUESTION_TIMEOUT_S)
+        return answer.reply
+
+    try:
+        context = await drive(read_context(), reply_to)
+        replica = await find_replica(directory, context.replica)
+    except StepError as error:
+        return Answer.of(error.reply) if answer.ok else answer
+    except TimeoutError:
+        return no_answer(http.address, "it does not respond")
+    http.pin(context)
+    http.address = replica.address  # the activator may have chosen it
+    return Client(
+        session=session,
+        http=http,
+        directory=directory,
+        replica=replica,
+        context=context,
+        share=share,
+    )
 
 
-def filter_pairs(pairs: Pairs, names: Sequence[bytes]) -> list[tuple[bytes, bytes]]:
-    return [pair for pair in pairs if pair[0] in names]
+async def find_replica(directory: Directory, name: str) -> Replica:
+    """The directory file may be slightly behind."""
+    deadline_s = time.monotonic() + DIRECTORY_TIMEOUT_S
+    while not (found := directory.find(name)):
+        if time.monotonic() > deadline_s:
+            raise failure(NETWORK_ERROR, f"The ingress does not know replica {name} yet.")
+        await asyncio.sleep(0.1)
+    return found
 
 
-def helper_id() -> tuple[bytes, bytes]:
-    return b"query_id", f"{HELPER_QUERY}{uuid.uuid4()}".encode()
+async def drive(
+    steps: Steps[Result], reply_to: Callable[[Form], Awaitable[Reply]], text: bytes = b""
+) -> Result:
+    """Sends each request of the steps. `text` is the statement that they work on."""
+
+    results: list[Result] = []
+
+    def advance(reply: Reply | None) -> Form | None:
+        try:
+            return next(steps) if reply is None else steps.send(reply)
+        except StopIteration as end:
+            results.append(end.value)
+            return None
+
+    reply = None
+    while form := await compute(text, partial(advance, reply)):
+        try:
+            reply = await reply_to(form)
+        except StepError as error:
+            reply = error.reply
+    return results[0]

@@ -2,32 +2,64 @@
 
 from __future__ import annotations
 
+import struct
 import zlib
 
+import lz4.block
 import lz4.frame
 import zstandard
 
 GZIP_OR_DEFLATE = zlib.MAX_WBITS | 32
+OWN_FRAMES = b"clickhouse"
+"""Stands for the encoding of `decompress=1` and of the native protocol."""
+FRAME_HEADER = struct.Struct("<16xBII")
+"""A checksum, the method, the size without that checksum, and the size of the content."""
+CHECKSUM_BYTES = 16
+STORED, LZ4, ZSTD = 0x02, 0x82, 0x90
+ZSTD_WINDOW_BYTES = 8 << 20
+ERRORS = (zlib.error, zstandard.ZstdError, lz4.block.LZ4BlockError, RuntimeError, struct.error)
+"""`lz4.frame` has no class of its own."""
 
 
 def decompress(encoding: bytes, body: bytes, max_bytes: int) -> bytes | None:
-    """Returns None unless the body is exactly one whole frame, with at most `max_bytes` in it."""
+    """Returns None unless the body is whole, with at most `max_bytes` in it."""
     try:
+        if encoding == OWN_FRAMES:
+            return decompress_frames(body, max_bytes)
         if encoding.lower() == b"zstd":
             return decompress_zstd(body, max_bytes)
         is_lz4 = encoding.lower() == b"lz4"
         reader = lz4.frame.LZ4FrameDecompressor() if is_lz4 else zlib.decompressobj(GZIP_OR_DEFLATE)
         text: bytes = reader.decompress(body, max_bytes)
-    except (zlib.error, zstandard.ZstdError, RuntimeError):  # lz4 has no class of its own
+    except ERRORS:
         return None
     return text if reader.eof and not reader.unused_data else None
 
 
 def decompress_zstd(body: bytes, max_bytes: int) -> bytes | None:
     """The library limits the output only of a stream, and finds the end only of a whole frame."""
-    decompressor = zstandard.ZstdDecompressor(max_window_size=max_bytes)
+    decompressor = zstandard.ZstdDecompressor(max_window_size=ZSTD_WINDOW_BYTES)
     if len(decompressor.stream_reader(body).read(max_bytes + 1)) > max_bytes:
         return None
     reader = decompressor.decompressobj()
     text = reader.decompress(body)
     return text if reader.eof and not reader.unused_data else None
+
+
+def decompress_frames(body: bytes, max_bytes: int) -> bytes | None:
+    """The checksums are not compared: TLS has protected these bytes."""
+    text, start = bytearray(), 0
+    while start < len(body):
+        method, size, content_size = FRAME_HEADER.unpack_from(body, start)
+        first, start = start + FRAME_HEADER.size, start + CHECKSUM_BYTES + size
+        if not first <= start <= len(body) or len(text) + content_size > max_bytes:
+            return None
+        content: bytes | None = body[first:start] if method == STORED else None
+        if method == LZ4:
+            content = lz4.block.decompress(body[first:start], uncompressed_size=content_size)
+        elif method == ZSTD:
+            content = decompress_zstd(body[first:start], content_size)
+        if content is None or len(content) != content_size:
+            return None
+        text += content
+    return bytes(text) or None

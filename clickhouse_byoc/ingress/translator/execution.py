@@ -2,45 +2,59 @@
 
 from __future__ import annotations
 
-import json
+import asyncio
 from dataclasses import replace
+from functools import partial
 
-from clickhouse_byoc.ingress.directory import Directory
+from clickhouse_byoc.ingress.translator.answers import Answer
 from clickhouse_byoc.ingress.translator.attaching import (
     check_attached,
     check_current,
     detached_versions,
     find_holders,
 )
-from clickhouse_byoc.ingress.translator.client import (
-    ACCESS_DENIED,
-    SUCCESS,
-    Answer,
-    Client,
-    StatementError,
-    Trail,
-    refusal,
-)
+from clickhouse_byoc.ingress.translator.client import Client, drive
+from clickhouse_byoc.ingress.translator.resources import compute
 from clickhouse_byoc.ingress.translator.spreading import run_in_scope
 from clickhouse_byoc.ingress.translator.syncing import (
-    await_database,
-    find_replica,
-    find_sources,
-    is_shared,
     only_on,
-    sync_own,
-    sync_result,
-    sync_schema,
+    sync_or_refuse,
     sync_sources,
-    sync_writers,
+    sync_tables,
 )
+from clickhouse_byoc.ingress.translator.visibility import (
+    await_database,
+    await_schema,
+    await_table,
+    read_engine,
+)
+from clickhouse_byoc.sql.context import resolve_name
 from clickhouse_byoc.sql.databases import (
     EVERYWHERE,
     DatabaseStatement,
     database_statement,
     on_all_replicas,
 )
+from clickhouse_byoc.sql.dropping import check_database_removal, check_sizes_elsewhere
+from clickhouse_byoc.sql.effects import changed_tables, effect_of
+from clickhouse_byoc.sql.forms import (
+    ACCESS_DENIED,
+    WHOLE_ANSWER,
+    Cleanup,
+    Copy,
+    Form,
+    Pause,
+    Question,
+    Record,
+    Remainder,
+    Reply,
+    StepError,
+    Steps,
+    failure,
+    run,
+)
 from clickhouse_byoc.sql.mutations import (
+    EVERY_REPLICA,
     SYNC_SETTINGS,
     attaches,
     detaches,
@@ -50,179 +64,209 @@ from clickhouse_byoc.sql.mutations import (
     uses_local_parts,
     with_local_sync,
 )
-from clickhouse_byoc.sql.refusals import BAD_ARGUMENTS, NETWORK_ERROR, Form, next_form
+from clickhouse_byoc.sql.recognition import is_insert, without_rows
+from clickhouse_byoc.sql.refusals import BAD_ARGUMENTS, NETWORK_ERROR, next_form
 from clickhouse_byoc.sql.scopes import Scope, scope_of
-from clickhouse_byoc.sql.statement import Statement, first_word, unquote
-from clickhouse_byoc.sql.steps import REFUSALS, Question, Reply, Steps, translation_of
+from clickhouse_byoc.sql.sources import (
+    SYNC_TIMEOUT_S,
+    await_copied_rows,
+    await_sources,
+    find_sources,
+    possible_names,
+)
+from clickhouse_byoc.sql.statement import Statement, first_word
+from clickhouse_byoc.sql.steps import plan_statement
 from clickhouse_byoc.sql.topology import QUERIES, as_one_server
+from clickhouse_byoc.sql.typed_text import helper_id
 
-NOT_IN_CLUSTER = "371"
+NOT_IN_CLUSTER, UNFINISHED = "371", "341"
+SESSION_LOST = ("372", "373", NETWORK_ERROR)
 TABLE_CHANGES = (b"ALTER", b"DELETE", b"TRUNCATE", b"OPTIMIZE")
-CHOSEN_SYNC = ("SELECT " + ", ".join(f"getSetting('{n}') AS {n}" for n in SYNC_SETTINGS)).encode()
 SUBQUERIES_ALLOWED = {"allow_nondeterministic_mutations": "1"}
 CONSTANTS_ONCE = {"mutations_execute_nondeterministic_on_initiator": "1"}
 
 
-async def execute(client: Client, directory: Directory, text: bytes) -> Answer:
-    client = replace(client, trail=Trail(typed=text))
-    answer = await run_statement(client, directory, text)
+async def prepare_query(client: Client, text: bytes) -> bytes:
+    """Returns the text to pass on for a query or an INSERT, whose answer is then streamed."""
+    client.trail.typed = text
+    if await compute(text, partial(is_insert, text)):
+        head = await compute(text, partial(without_rows, text))
+        insert = await client.parse(head or text)
+        await client.ask(await_copied_rows(insert, client.context.with_settings_of(insert)))
+        client.check_cancel()
+    elif first_word(text) in QUERIES:
+        try:
+            shown = await compute(text, partial(as_one_server, await client.parse(text)))
+            if shown != text:
+                await client.ask(run(Record(b"EXPLAIN " + shown, {"query_id": helper_id()})))
+                await client.check_syntax()
+            return shown
+        except StepError:  # such as a missing grant for a column that only the translation reads
+            return text
+    return text
+
+
+async def execute(client: Client, text: bytes) -> Answer:
+    """Raises StepError only if the statement exceeds a limit."""
+    client.trail.typed = text
+    typed = await client.parse(text)
+    try:
+        client = replace(client, context=client.context.with_settings_of(typed))
+        answer = await run_statement(client, typed)
+        for replica, reason in client.trail.lagging.items() if answer.ok else ():
+            problem = f"The statement has run, so do not repeat it. But the replica {replica}"
+            raise failure(UNFINISHED, f"{problem} may not show its result yet: {reason}")
+    except StepError as error:
+        answer = Answer.of(error.reply)
     await client.record_result(answer)
     return answer
 
 
-async def run_statement(client: Client, directory: Directory, text: bytes) -> Answer:
-    statement = Statement.parse(text)
-    try:
-        if first_word(text) in QUERIES:
-            return await client.run(Form(as_one_server(text)))
-        if (scope := scope_of(statement)) is not Scope.SHARED:
-            return await run_in_scope(client, directory, statement, scope)
-        if first_word(text) in (b"SYSTEM", b"KILL"):
-            return await client.run(Form(statement.without_cluster().text))
-        if database := database_statement(text):
-            return await change_database(client, directory, database, text)
-        return await translate(client, directory, statement)
-    except StatementError as error:
-        return error.answer
+async def run_statement(client: Client, typed: Statement) -> Answer:
+    if (scope := await compute(typed.text, partial(scope_of, typed))) is not Scope.SHARED:
+        return await run_in_scope(client, typed, scope)
+    if first_word(typed.text) in (b"SYSTEM", b"KILL"):
+        return await client.run(Form(typed.without_cluster().text))
+    if typed.has_words(1, b"DATABASE") and (database := database_statement(typed.text)):
+        return await change_database(client, database, typed)
+    client.trail.names = await client.ask(possible_names(typed))
+    plan = await client.ask(plan_statement(typed, client.context))
+    if isinstance(plan, Form):
+        return await change(client, plan, typed if plan.text == typed.text else None)
+    await client.check_syntax()
+    if typed.has_words(0, b"ALTER"):
+        await prepare_change(client, typed)  # so that no later step fails for that
+    return await run_steps(client.with_settings(WHOLE_ANSWER), plan)
 
 
-async def translate(client: Client, directory: Directory, typed: Statement) -> Answer:
-    translation = translation_of(typed)
-    if translation is None or not await is_shared(client, typed):
-        answer = await change(client, directory, typed)
-        if answer.code not in REFUSALS or translation is None or isinstance(translation, Form):
-            return answer
-    if not isinstance(translation, Form):
-        return await run_steps(client, directory, translation)
-    client = client.uncompressed(translation.settings) if translation.settings else client
-    return await change(client, directory, Statement.parse(translation.text))
+async def run_steps(client: Client, steps: Steps[None]) -> Answer:
+    """The client gets the headers of the step that copies rows, which count them."""
+    result = Answer()
+
+    async def run_step(form: Form) -> Reply:
+        nonlocal result
+        if isinstance(form, Question | Pause):
+            return await client.reply_to(form)
+        sender = replace(client, cancel=asyncio.Event()) if isinstance(form, Remainder) else client
+        answer = await change(sender, form)
+        if isinstance(form, Cleanup) and answer.code in SESSION_LOST:
+            answer = await clean_up_anywhere(client, form)
+        if isinstance(form, Copy):
+            result = answer
+        return answer.reply
+
+    await drive(steps, run_step, client.trail.typed)
+    return result
 
 
-async def change(client: Client, directory: Directory, statement: Statement) -> Answer:
-    is_of_table = first_word(statement.text) in TABLE_CHANGES
-    return await (change_table if is_of_table else change_schema)(client, directory, statement)
-
-
-async def run_steps(client: Client, directory: Directory, steps: Steps) -> Answer:
-    try:
-        form = next(steps)
-        while True:
-            form = steps.send(await run_step(client.uncompressed(form.settings), directory, form))
-    except StopIteration as end:
-        reply: Reply = end.value
-    if reply.code:
-        raise refusal(reply.code, reply.text.partition("DB::Exception: ")[2] or reply.text)
-    return SUCCESS
-
-
-async def run_step(client: Client, directory: Directory, form: Form) -> Reply:
-    statement = Statement.parse(form.text)
-    try:
-        if isinstance(form, Question):
-            return Reply(text=json.dumps((await client.rows(form.text))[0]))
-        if first_word(form.text) == b"SYSTEM":
-            answer = await client.run(form)
-        elif first_word(form.text) != b"INSERT":
-            answer = await change(client, directory, statement)
-        elif (answer := await client.run(form)).ok:
-            table = Statement.parse(statement.source(2, statement.end_of_name(2)))
-            await sync_result(client, directory, table, briefly=False)
-    except StatementError as error:
-        answer = error.answer
-    return Reply() if answer.ok else Reply(answer.code or NETWORK_ERROR, answer.text)
-
-
-async def change_table(client: Client, directory: Directory, typed: Statement) -> Answer:
-    """If the client asks to wait for every replica, this waits for the serving ones."""
-    statement = with_local_sync(typed)
-    [chosen] = await client.rows(CHOSEN_SYNC)
-    lowered = [name.encode() for name, value in chosen.items() if int(value) > 1]
-    kept = [pair for pair in client.parameters if pair[0] not in lowered]
-    client.parameters = [*kept, *((name, b"1") for name in lowered)]
-    run = mutate if is_mutation(statement) else attach if attaches(statement) else change_schema
-    answer = await run(client, directory, statement)
-    awaited = bool(lowered) or statement != typed
-    if answer.ok and (awaited or run is not mutate):
-        await sync_result(client, directory, typed, briefly=not awaited)
+async def clean_up_anywhere(client: Client, form: Cleanup) -> Answer:
+    form = replace(form, settings=client.settings)
+    for replica in (*client.other_writers(), client.replica):
+        answer = await client.watch(
+            client.http.on_replica(replica.address).send(form), replica.address
+        )
+        if answer.code != NETWORK_ERROR:
+            break
     return answer
 
 
-async def attach(client: Client, directory: Directory, statement: Statement) -> Answer:
-    tables = await find_sources(client, statement)
-    before = await detached_versions(client, client.address, tables)
-    others = await find_holders(client, directory, tables)
+async def change(client: Client, form: Form, statement: Statement | None = None) -> Answer:
+    """Where the server would wait for every replica, this waits for the serving ones."""
+    if statement is None:
+        statement = await compute(form.text, partial(Statement.parse, form.text))
+    context = replace(client.context, settings={**client.context.settings, **form.settings})
+    effect = effect_of(statement, context)
+    tables = await client.ask(changed_tables(statement, context)) if effect else []
+    if first_word(form.text) in TABLE_CHANGES:
+        high = (name for name in SYNC_SETTINGS if context.settings[name].encode() in EVERY_REPLICA)
+        client = client.with_settings(dict.fromkeys(high, "1"))
+        statement = await compute(form.text, partial(with_local_sync, statement))
+    client = client.with_settings(form.settings)
+    if isinstance(form, Copy):
+        answer = await client.run(form)
+    else:
+        answer = await (attach if attaches(statement) else run_change)(client, statement)
+    if answer.ok:
+        if not isinstance(form, Copy) and not is_mutation(statement):
+            await await_schema(
+                client, statement, has_waited=context.is_on("distributed_ddl_task_timeout")
+            )
+        for table in tables:
+            await await_table(client, table, effect)
+    return answer
+
+
+async def run_change(client: Client, statement: Statement) -> Answer:
+    form = await prepare_change(client, statement)
+    answer = await run_until_accepted(client, form)
+    if answer.code == BAD_ARGUMENTS and form.settings == CONSTANTS_ONCE:
+        text = only_on([client.replica], statement)  # each replica could get another result
+        return await run_until_accepted(client, Form(text, SUBQUERIES_ALLOWED))
+    return answer
+
+
+async def prepare_change(client: Client, statement: Statement) -> Form:
+    """Each replica evaluates the subqueries of a mutation itself, and the first result counts for
+    all. So only replicas that have the client's rows may run it. Each replica also detaches the
+    parts that it has, and forgets the inserts and mutations that were still queued for them."""
+    if uses_local_parts(statement):
+        tables = (await client.ask(find_sources(statement, client.context))).replicated
+        others = client.other_writers() if detaches(statement) else ()
+        for replica in (client.replica, *others):
+            await sync_or_refuse(client, replica, sync_tables(tables, SYNC_TIMEOUT_S))
+    if statement.has_words(0, b"UPDATE") and reads_tables(statement):
+        await client.ask(await_sources(statement, client.context, 1))
+    if not is_mutation(statement):
+        return Form(statement.text)
+    if reads_tables(statement) or reads_dictionaries(statement):
+        return Form(await sync_sources(client, statement), SUBQUERIES_ALLOWED)
+    return Form(statement.text, CONSTANTS_ONCE)
+
+
+async def attach(client: Client, statement: Statement) -> Answer:
+    tables = (await client.ask(find_sources(statement, client.context))).replicated
+    before = await client.ask(detached_versions(tables))
+    others = await client.wait_for(find_holders(client, tables))
     check_current(before, others)
     answer = await run_until_accepted(client, Form(statement.text))
     if answer.ok:
-        after = await detached_versions(client, client.address, tables)
-        check_attached(before, after, others)
-    return answer
-
-
-async def change_schema(client: Client, directory: Directory, statement: Statement) -> Answer:
-    if uses_local_parts(statement):
-        tables = await find_sources(client, statement)
-        await sync_own(client, directory, tables)
-        if detaches(statement):
-            await sync_writers(client, directory, tables)
-    answer = await run_until_accepted(client, Form(statement.text))
-    if answer.ok:
-        await sync_schema(client, directory, statement)
-    return answer
-
-
-async def change_database(
-    client: Client, directory: Directory, database: DatabaseStatement, text: bytes
-) -> Answer:
-    """Replicas of releases before b6ff1267 demand the grant CLUSTER for ON CLUSTER. Without it, the
-    statement runs on one replica, and the controller applies it to the others."""
-    translated = await for_all_replicas(client, database, text)
-    answer = await client.run(Form(translated))
-    if answer.code == ACCESS_DENIED:
-        return await client.run(Form(database.statement.text))
-    if answer.code == NOT_IN_CLUSTER and await has_taken_effect(client, database):
-        answer = SUCCESS  # the error is from a replica that has just left the warehouse
-    if answer.ok and EVERYWHERE in translated:
-        await await_database(client, directory, database.outcome, exists=database.verb != b"DROP")
-    return answer
-
-
-async def has_taken_effect(client: Client, database: DatabaseStatement) -> bool:
-    [row] = await client.rows(b"EXISTS DATABASE " + database.outcome)
-    return database.verb != b"ALTER" and bool(row["result"]) == (database.verb != b"DROP")
-
-
-async def for_all_replicas(client: Client, database: DatabaseStatement, text: bytes) -> bytes:
-    """The client's replica decides whether the database exists. A replica that is still joining
-    may not have it yet, and must neither create another one nor fail the statement."""
-    if database.verb in (b"DROP", b"RENAME") and unquote(database.name_text) == b"default":
-        message = "The database `default` cannot be dropped or renamed: it defines the warehouse."
-        raise refusal(BAD_ARGUMENTS, message)
-    [row] = await client.rows(b"EXISTS DATABASE " + database.name_text)
-    if row["result"] and database.verb == b"CREATE":
-        return database.statement.text
-    if row["result"] and database.verb == b"DROP":
-        return on_all_replicas(database.if_exists())
-    return on_all_replicas(text)
-
-
-async def mutate(client: Client, directory: Directory, statement: Statement) -> Answer:
-    """Each replica evaluates the subqueries itself, and the first result counts for all. So only
-    replicas that have the client's rows may run it."""
-    if reads_tables(statement) or reads_dictionaries(statement):
-        text = await sync_sources(client, directory, statement)
-        return await run_until_accepted(client, Form(text, SUBQUERIES_ALLOWED))
-    answer = await run_until_accepted(client, Form(statement.text, CONSTANTS_ONCE))
-    if answer.code == BAD_ARGUMENTS:  # it may give another result on each replica
-        text = only_on(await find_replica(client, directory), statement)
-        return await run_until_accepted(client, Form(text, SUBQUERIES_ALLOWED))
+        check_attached(before, await client.ask(detached_versions(tables)), others)
     return answer
 
 
 async def run_until_accepted(client: Client, form: Form) -> Answer:
     while True:
         answer = await client.run(form)
-        following = next_form(form, answer.code)
+        following = await compute(form.text, partial(next_form, form, answer.code))
         if following is None:
             return answer
         form = following
+
+
+async def change_database(client: Client, database: DatabaseStatement, typed: Statement) -> Answer:
+    """The client's replica decides whether the database exists. A replica that is still joining may
+    not have it yet, and must neither create another one nor fail the statement.
+
+    Replicas of releases before b6ff1267 demand the grant CLUSTER for ON CLUSTER. Without it, the
+    statement runs on one replica, and the controller applies it to the others."""
+    await client.check_syntax()
+    statement, verb = database.statement, database.verb
+    limit = await client.ask(check_database_removal(typed, client.context))
+    name = await client.ask(resolve_name(statement, database.name.start))
+    for other in client.other_replicas() if limit else ():
+        await client.wait_for(client.ask_replica(other, check_sizes_elsewhere(name, limit)))
+    text = on_all_replicas(typed.text)
+    exists = await client.ask(read_engine(name))
+    if exists and verb in (b"CREATE", b"DROP"):
+        text = statement.text if verb == b"CREATE" else on_all_replicas(database.if_exists())
+    if verb == b"RENAME":
+        name = await client.ask(resolve_name(statement, database.new_name.start))
+    answer = await client.run(Form(text))
+    if answer.code == ACCESS_DENIED:
+        return await client.run(Form(statement.text))
+    if answer.code == NOT_IN_CLUSTER and verb != b"ALTER":  # from a replica that has just left
+        exists = await client.ask_replica(client.replica, read_engine(name))
+        answer = Answer() if bool(exists) == (verb != b"DROP") else answer
+    if answer.ok and EVERYWHERE in text:
+        await await_database(client, name)
+    return answer

@@ -1,36 +1,52 @@
-"""Answers one HTTP request that the proxy has recognized as a schema statement or a mutation."""
+"""Answers one HTTP request that may need the translator."""
 
 from __future__ import annotations
 
 import asyncio
+import uuid
 from contextlib import closing
-from urllib.parse import unquote_to_bytes
+from functools import partial
 
 import httpx
 
-from clickhouse_byoc.contract.ingress import ADDRESS_HEADER
+from clickhouse_byoc.contract.ingress import ADDRESS_HEADER, CLIENT_HEADER, MARK_HEADER
 from clickhouse_byoc.contract.ports import HTTP_PORT
 from clickhouse_byoc.ingress.directory import Directory
-from clickhouse_byoc.ingress.translator.client import Answer, Client, Pairs, StatementError, refusal
+from clickhouse_byoc.ingress.translator.answers import Answer, no_answer
+from clickhouse_byoc.ingress.translator.client import NOT_ADMITTED, Client, log_in
 from clickhouse_byoc.ingress.translator.compression import decompress
-from clickhouse_byoc.ingress.translator.execution import execute
+from clickhouse_byoc.ingress.translator.execution import execute, prepare_query
+from clickhouse_byoc.ingress.translator.http_messages import (
+    CONTINUE,
+    HOP_BY_HOP_HEADERS,
+    Request,
+    encode_answer,
+    read_request,
+    stream_response,
+)
+from clickhouse_byoc.ingress.translator.http_session import (
+    CONNECT_TIMEOUT_S,
+    HttpSession,
+    override,
+    without,
+)
 from clickhouse_byoc.ingress.translator.keep_alive import with_keep_alive
-from clickhouse_byoc.ingress.translator.native_connections import forward
-from clickhouse_byoc.sql.refusals import TRANSLATED_VERBS, Form
+from clickhouse_byoc.ingress.translator.native_connections import READ_TIMEOUT_S, forward
+from clickhouse_byoc.ingress.translator.resources import Memory, Share, compute
+from clickhouse_byoc.sql.forms import Question, StepError
+from clickhouse_byoc.sql.limits import MAX_STATEMENT_BYTES, check_size
+from clickhouse_byoc.sql.recognition import STATEMENT_START_BYTES, needs_translator, without_rows
+from clickhouse_byoc.sql.refusals import TRANSLATED_VERBS
 from clickhouse_byoc.sql.statement import first_word
-from clickhouse_byoc.sql.topology import QUERIES, as_one_server
 
-MAX_BODY_BYTES = 8 << 20
-LIMIT_EXCEEDED = "290"
-CONTINUE = b"HTTP/1.1 100 Continue\r\n\r\n"
 KEEP_ALIVE_S = 10
-HOP_BY_HOP_HEADERS = (
-    b"connection", b"keep-alive", b"content-length", b"transfer-encoding", b"expect",
-    ADDRESS_HEADER.encode(),
-)  # fmt: skip
-PROGRESS, CLOSE_SESSION = b"send_progress_in_http_headers", b"close_session"
-HANDLED_HERE = (b"query", PROGRESS, CLOSE_SESSION)
-TRUE = (b"1", b"true")
+PROGRESS, CLOSE_SESSION, ID_HEADER = (
+    "send_progress_in_http_headers",
+    "close_session",
+    "x-clickhouse-query-id",
+)
+HANDLED_HERE = (b"query", PROGRESS.encode(), CLOSE_SESSION.encode())
+ENCODINGS = (b"content-encoding", b"decompress")
 
 
 async def serve_http(
@@ -38,104 +54,127 @@ async def serve_http(
     directory: Directory,
     reader: asyncio.StreamReader,
     writer: asyncio.StreamWriter,
+    memory: Memory | None = None,
 ) -> None:
-    """The proxy has checked the syntax of the request."""
-    first, *lines = (await reader.readuntil(b"\r\n\r\n")).removesuffix(b"\r\n\r\n").split(b"\r\n")
-    parameters = parameters_of(first.split(b" ")[1])
-    headers = [(name.lower(), value.strip()) for name, value in pairs(lines, b":")]
-    given, fields = dict(parameters), dict(headers)
-    if b"expect" in fields:
+    request = await read_request(reader)
+    if request.header("expect"):
         writer.write(CONTINUE)
-    try:
-        body = await read_body(reader, fields)
-    except StatementError as error:
-        writer.write(response(error.answer))
-        return
-    if b"query" not in given and b"content-encoding" in fields:
-        if (inflated := inflate_statement(fields[b"content-encoding"], body)) is None:
-            await relay(fields[ADDRESS_HEADER.encode()].decode(), first, headers, body, writer)
+    with (memory or Memory()).open_share(request.header(CLIENT_HEADER).decode()) as share:
+        try:
+            await read_body(request, share, STATEMENT_START_BYTES)
+            if (
+                request.encoding
+                and not request.parameter("query")
+                and not await inflate(request, share)
+            ):
+                await relay(request, writer)
+                return
+            work = answer_request(session_of(request, transport), directory, request, share)
+            sign = CONTINUE if request.is_on(PROGRESS) else b""
+            answer = await with_keep_alive(work, writer, sign, KEEP_ALIVE_S)
+        except StepError as error:
+            answer = Answer.of(error.reply)
+        if isinstance(answer, httpx.Response):
+            await stream_response(answer, writer)
             return
-        body, headers = inflated, [pair for pair in headers if pair[0] != b"content-encoding"]
-    is_attached = b"query" in given and is_opaque(fields, given)
-    client = Client(
-        transport=transport,
-        address=fields[ADDRESS_HEADER.encode()].decode(),
-        headers=[pair for pair in headers if pair[0] not in HOP_BY_HOP_HEADERS],
-        parameters=[pair for pair in parameters if pair[0] not in HANDLED_HERE],
-        attachment=body if is_attached else None,
-    )
-    text = b"\n".join(filter(None, [given.get(b"query"), b"" if is_attached else body]))
-    sign = CONTINUE if given.get(PROGRESS, b"").lower() in TRUE else b""
-    answer = await with_keep_alive(execute(client, directory, text), writer, sign, KEEP_ALIVE_S)
-    if given.get(CLOSE_SESSION, b"").lower() in TRUE:
-        await client.run(Form(b"SELECT 1", {CLOSE_SESSION.decode(): "1"}))
-    writer.write(response(answer))
+    request.body = b""
+    async with asyncio.timeout(READ_TIMEOUT_S):
+        async for _ in request.unread:  # most clients read no answer before they have sent all
+            pass
+    writer.write(encode_answer(answer))
 
 
-def inflate_statement(encoding: bytes, body: bytes) -> bytes | None:
-    """Returns None unless the body is whole and needs the translator. The proxy cannot see that."""
-    if (text := decompress(encoding, body, MAX_BODY_BYTES)) is None:
-        return None
-    verb = first_word(text)
-    inspects = verb in QUERIES and b"system" in text and as_one_server(text) != text
-    return text if inspects or verb in TRANSLATED_VERBS else None
+async def read_body(request: Request, share: Share, enough: int) -> None:
+    """Reads until the body ends, or has more than `enough` bytes."""
+    chunks, size = [request.body], len(request.body)
+    share.reserve(len(request.first_line))
+    while size <= enough and (chunk := await anext(request.unread, b"")):
+        size += len(chunk)
+        share.reserve(len(request.first_line) + size)
+        chunks.append(chunk)
+    request.body = b"".join(chunks)
 
 
-async def relay(
-    address: str, first: bytes, headers: Pairs, body: bytes, writer: asyncio.StreamWriter
-) -> None:
+async def inflate(request: Request, share: Share) -> bool:
+    """Decompresses the body if its statement needs the translator. The proxy cannot see that."""
+    await read_body(request, share, MAX_STATEMENT_BYTES)
+    check_size(len(request.body))
+    text = decompress(request.encoding, request.body, MAX_STATEMENT_BYTES)
+    if text is None or not needs_translator(text):
+        return False
+    share.reserve(len(text))
+    request.body, request.headers = text, without(request.headers, ENCODINGS)
+    request.parameters = without(request.parameters, ENCODINGS)
+    return True
+
+
+async def relay(request: Request, writer: asyncio.StreamWriter) -> None:
     """Sends the request unchanged, and streams its answer."""
-    lines = [b"%s: %s" % pair for pair in headers if pair[0] not in HOP_BY_HOP_HEADERS]
-    lines += [b"content-length: %d" % len(body), b"connection: close"]
-    answers, server = await asyncio.open_connection(address, HTTP_PORT)
+    async with asyncio.timeout(CONNECT_TIMEOUT_S):
+        answers, server = await asyncio.open_connection(
+            request.header(ADDRESS_HEADER).decode(), HTTP_PORT
+        )
     with closing(server):
-        server.write(b"\r\n".join([first, *lines, b"", body]))
+        server.write(request.encode())
         await forward(answers, writer)
 
 
-def parameters_of(target: bytes) -> Pairs:
-    fields = filter(None, target.partition(b"?")[2].replace(b"+", b" ").split(b"&"))
-    return [(unquote_to_bytes(n), unquote_to_bytes(v)) for n, v in pairs(list(fields), b"=")]
+def session_of(request: Request, transport: httpx.AsyncBaseTransport) -> HttpSession:
+    """All steps have the same id, by which KILL QUERY finds the statement."""
+    query_id = (
+        request.parameter("query_id") or request.header(ID_HEADER) or str(uuid.uuid4()).encode()
+    )
+    return HttpSession(
+        transport=transport,
+        address=request.header(ADDRESS_HEADER).decode(),
+        headers=without(request.headers, (*HOP_BY_HOP_HEADERS, ID_HEADER.encode())),
+        parameters=[
+            *without(request.parameters, (*HANDLED_HERE, b"query_id")),
+            (b"query_id", query_id),
+        ],
+    )
 
 
-def pairs(texts: list[bytes], separator: bytes) -> Pairs:
-    return [(name, value) for name, _, value in (text.partition(separator) for text in texts)]
+async def answer_request(
+    http: HttpSession, directory: Directory, request: Request, share: Share
+) -> Answer | httpx.Response:
+    """Reads the rest of the statement only after the server has accepted the login."""
+    client = await log_in(http, http, directory, share)
+    if isinstance(client, Answer):
+        is_read = client.code not in NOT_ADMITTED and first_word(request.text) == b"SELECT"
+        return await pass_on(http, request) if is_read else client
+    start = request.text
+    head = await compute(start, partial(without_rows, start))
+    if not (head or request.is_opaque) or first_word(start) in TRANSLATED_VERBS:
+        await read_body(request, share, MAX_STATEMENT_BYTES)
+    if first_word(text := request.text) in TRANSLATED_VERBS:
+        check_size(len(request.body))
+        http.attachment = request.body if request.is_opaque else None
+        answer = await execute(client, text)
+        if request.is_on(CLOSE_SESSION):  # if that fails, the session expires
+            await http.send(Question(b"SELECT 1", {CLOSE_SESSION: "1"}))
+        return answer
+    return await client.watch(await_response(client, request, await prepare_query(client, text)))
 
 
-def is_opaque(fields: dict[bytes, bytes], parameters: dict[bytes, bytes]) -> bool:
-    """Checks whether the body is something other than the plain rest of the statement."""
-    is_form = fields.get(b"content-type", b"").startswith(b"multipart/")
-    is_compressed = b"content-encoding" in fields or parameters.get(b"decompress") in TRUE
-    return is_form or is_compressed
+async def await_response(client: Client, request: Request, text: bytes) -> Answer | httpx.Response:
+    if text != request.text:
+        client.http.headers = override(
+            client.http.headers, {MARK_HEADER.decode(): client.trail.mark}
+        )
+        request.parameters = without(request.parameters, [b"query"])
+        if request.is_opaque:
+            request.parameters.append((b"query", text))
+        else:
+            request.body = text
+    return await pass_on(client.http, request)
 
 
-async def read_body(reader: asyncio.StreamReader, fields: dict[bytes, bytes]) -> bytes:
-    if b"transfer-encoding" not in fields:
-        return await reader.readexactly(check_body_size(int(fields.get(b"content-length", b"0"))))
-    body = bytearray()
-    while size := int((await reader.readline()).partition(b";")[0], 16):
-        check_body_size(len(body) + size)
-        body += await reader.readexactly(size)
-        await reader.readline()
-    return bytes(body)
-
-
-def check_body_size(size: int) -> int:
-    if size > MAX_BODY_BYTES:
-        message = f"The ingress accepts schema statements of up to {MAX_BODY_BYTES >> 20} MiB."
-        raise refusal(LIMIT_EXCEEDED, message, httpx.codes.REQUEST_ENTITY_TOO_LARGE)
-    return size
-
-
-def response(answer: Answer) -> bytes:
-    lines = [
-        f"HTTP/1.1 {answer.status} {httpx.codes.get_reason_phrase(answer.status)}".encode(),
-        *(
-            name + b": " + value
-            for name, value in answer.headers.raw
-            if name.lower() not in HOP_BY_HOP_HEADERS
-        ),
-        b"Content-Length: %d" % len(answer.body),
-        b"Connection: close",
-    ]
-    return b"\r\n".join([*lines, b"", answer.body])
+async def pass_on(http: HttpSession, request: Request) -> Answer | httpx.Response:
+    """Returns the response unread. The rest of the request is sent as it arrives."""
+    kept = [pair for pair in request.parameters if pair[0] in (b"query", CLOSE_SESSION.encode())]
+    body = request.whole_body() if len(request.body) > STATEMENT_START_BYTES else request.body
+    try:
+        return await http.post(http.headers, [*http.parameters, *kept], body)
+    except httpx.HTTPError as error:
+        return no_answer(http.address, type(error).__name__)

@@ -6,12 +6,12 @@ import asyncio
 from collections.abc import Coroutine
 from typing import Any
 
-from clickhouse_byoc.ingress.translator.client import Answer
+from clickhouse_byoc.sql.forms import Result
 
 
 async def with_keep_alive(
-    work: Coroutine[Any, Any, Answer], client: asyncio.StreamWriter, sign: bytes, period_s: float
-) -> Answer:
+    work: Coroutine[Any, Any, Result], client: asyncio.StreamWriter, sign: bytes, period_s: float
+) -> Result:
     """The statement runs to its end even if the client leaves, as on a server."""
     task = asyncio.ensure_future(work)
     while not (await asyncio.wait([task], timeout=period_s))[0]:

@@ -1,7 +1,7 @@
-"""Serves one native connection of a migration tool.
+"""Serves one native connection at the name that translates.
 
-Schema statements and mutations run over HTTP, on the same replica and with the same user, database
-and settings. Everything else is forwarded unchanged.
+Bytes pass in both directions as they arrive. Only for a statement that needs the translator does it
+take over the connection to the replica, until that statement has ended.
 """
 
 from __future__ import annotations
@@ -10,9 +10,9 @@ import asyncio
 import base64
 import ipaddress
 import uuid
-from collections.abc import Coroutine
-from contextlib import closing
-from dataclasses import dataclass, field, replace
+from collections.abc import AsyncIterator, Coroutine
+from contextlib import asynccontextmanager, closing, suppress
+from dataclasses import dataclass, replace
 from typing import Any
 
 import httpx
@@ -20,19 +20,28 @@ import httpx
 from clickhouse_byoc.contract.ports import TCP_PORT
 from clickhouse_byoc.ingress.directory import Directory
 from clickhouse_byoc.ingress.translator import native_protocol as protocol
-from clickhouse_byoc.ingress.translator.client import Answer, Client
-from clickhouse_byoc.ingress.translator.execution import execute
+from clickhouse_byoc.ingress.translator.answers import Answer
+from clickhouse_byoc.ingress.translator.client import log_in
+from clickhouse_byoc.ingress.translator.execution import execute, prepare_query
+from clickhouse_byoc.ingress.translator.http_session import CONNECT_TIMEOUT_S, HttpSession, Pairs
 from clickhouse_byoc.ingress.translator.keep_alive import with_keep_alive
-from clickhouse_byoc.ingress.translator.native_protocol import PacketReader, Query
-from clickhouse_byoc.sql.mutations import names_in
-from clickhouse_byoc.sql.refusals import NETWORK_ERROR, SCHEMA_VERBS, Form
-from clickhouse_byoc.sql.scopes import Scope, scope_of
-from clickhouse_byoc.sql.statement import Statement, first_word, unquote
-from clickhouse_byoc.sql.topology import QUERIES, as_one_server
-from clickhouse_byoc.warehouses.server.statements import identifier
+from clickhouse_byoc.ingress.translator.native_protocol import PacketReader, ProtocolError, Query
+from clickhouse_byoc.ingress.translator.native_session import NativeSession
+from clickhouse_byoc.ingress.translator.resources import Memory, Share
+from clickhouse_byoc.sql.forms import (
+    CANCELLED,
+    QUESTION_TIMEOUT_S,
+    StepError,
+)
+from clickhouse_byoc.sql.limits import MAX_STATEMENT_BYTES, check_size
+from clickhouse_byoc.sql.recognition import STATEMENT_START_BYTES, needs_translator
+from clickhouse_byoc.sql.refusals import TRANSLATED_VERBS
+from clickhouse_byoc.sql.statement import first_word, unquote
 
 KEEP_ALIVE_S = 5
-SESSION_VERBS = (b"SET", b"USE")
+READ_TIMEOUT_S = 60
+"""For the rest of a request that has begun."""
+MAX_HELLO_BYTES = 16 << 10
 
 
 async def serve_native(
@@ -40,38 +49,30 @@ async def serve_native(
     directory: Directory,
     reader: asyncio.StreamReader,
     writer: asyncio.StreamWriter,
+    memory: Memory | None = None,
 ) -> None:
-    address = destination(await reader.readline())
-    answers, server = await asyncio.open_connection(address, TCP_PORT)
+    source, address = map(plain_address, (await reader.readline()).split()[2:4])  # PROXY TCP4 ...
+    async with asyncio.timeout(CONNECT_TIMEOUT_S):
+        answers, server = await asyncio.open_connection(
+            address, TCP_PORT, limit=protocol.CHUNK_BYTES
+        )
     with closing(server):
         connection = Connection(
-            client=Client(transport=transport, address=address, headers=(), parameters=()),
+            http=HttpSession(transport=transport, address=address, headers=(), parameters=()),
             directory=directory,
-            packets=PacketReader(reader),
+            memory=memory or Memory(),
+            source=source,
+            packets=PacketReader(reader, MAX_HELLO_BYTES),
+            from_server=answers,
             to_client=writer,
             to_server=server,
         )
-        accepted = await connection.greet(PacketReader(answers))
-        requests = connection.serve() if accepted else forward(reader, server)
-        await until_first_ends(requests, forward(answers, writer))
+        if await connection.greet():
+            await connection.serve()
 
 
-async def until_first_ends(*directions: Coroutine[Any, Any, None]) -> None:
-    """Raises the error of the first. Both are awaited, also if this is cancelled."""
-    tasks = [asyncio.create_task(each) for each in directions]
-    try:
-        done, _ = await asyncio.wait(tasks, return_when=asyncio.FIRST_COMPLETED)
-    finally:
-        for task in tasks:
-            task.cancel()
-        await asyncio.gather(*tasks, return_exceptions=True)
-    for task in done:
-        task.result()
-
-
-def destination(header: bytes) -> str:
-    """Reads the destination from the proxy's `PROXY TCP4 source destination ...` header."""
-    address = ipaddress.ip_address(header.split()[3].decode())
+def plain_address(text: bytes) -> str:
+    address = ipaddress.ip_address(text.decode())
     return str(getattr(address, "ipv4_mapped", None) or address)
 
 
@@ -81,109 +82,193 @@ async def forward(source: asyncio.StreamReader, target: asyncio.StreamWriter) ->
         await target.drain()
 
 
+async def discard(source: asyncio.StreamReader) -> None:
+    """Closing a socket with unread bytes would reset it, and the client would miss its error."""
+    with suppress(TimeoutError):
+        async with asyncio.timeout(READ_TIMEOUT_S):
+            while await asyncio.wait_for(source.read(protocol.CHUNK_BYTES), 1):
+                pass
+
+
+@asynccontextmanager
+async def in_background(work: Coroutine[Any, Any, None]) -> AsyncIterator[None]:
+    task = asyncio.create_task(work)
+    try:
+        yield
+    finally:
+        task.cancel()
+        await asyncio.gather(task, return_exceptions=True)
+
+
 @dataclass(kw_only=True)
 class Connection:
-    client: Client
+    http: HttpSession
     directory: Directory
+    memory: Memory
+    source: str
     packets: PacketReader
+    from_server: asyncio.StreamReader
     to_client: asyncio.StreamWriter
     to_server: asyncio.StreamWriter
     revision: int = 0
-    database: bytes = b""
-    session: list[bytes] = field(default_factory=list)
-    """The SET and USE statements so far."""
-    temporary_tables: set[bytes] = field(default_factory=set)
+    has_cancelled: bool = False
+    """The client has cancelled its statement itself, rather than by KILL QUERY."""
 
-    async def greet(self, answers: PacketReader) -> bool:
+    async def greet(self) -> bool:
         """Returns whether the server has accepted the login."""
-        if await self.packets.number() != protocol.HELLO:
-            raise protocol.ProtocolError("the client does not speak the native protocol")
-        hello, self.revision = await protocol.read_version(self.packets)
-        self.database, user, password = [await self.packets.string() for _ in range(3)]
+        async with asyncio.timeout(READ_TIMEOUT_S):
+            if await self.packets.number() != protocol.HELLO:
+                raise ProtocolError("the client does not speak the native protocol")
+            hello, self.revision = await protocol.read_version(self.packets)
+            _, user, password = [await self.packets.string() for _ in range(3)]
         self.to_server.write(hello + self.packets.take())
-        if await answers.number() != protocol.HELLO:
-            self.to_client.write(answers.take())
-            return False
-        hello, _ = await protocol.read_version(answers)
-        await answers.skip("s")  # the time zone
-        name = await answers.string() if self.revision >= protocol.WITH_DISPLAY_NAME else b""
-        self.to_client.write(hello + answers.take())
-        if replica := self.directory.find(name.decode(errors="replace")):
-            self.client.address = replica.address  # the activator has chosen it
-        login = base64.b64encode((user or b"default") + b":" + password)
-        self.client.headers = [(b"authorization", b"Basic " + login)]
+        answers = PacketReader(self.from_server, MAX_HELLO_BYTES)
+        async with asyncio.timeout(QUESTION_TIMEOUT_S):
+            if await answers.number() != protocol.HELLO:
+                self.to_client.write(answers.take())
+                await forward(self.from_server, self.to_client)
+                return False
+            self.to_client.write((await protocol.read_version(answers))[0])
+        self.http.headers = login_headers(user or b"default", password)
+        self.packets.max_bytes = 2 * MAX_STATEMENT_BYTES
         return True
 
     async def serve(self) -> None:
-        await self.packets.skip("s" if self.revision >= protocol.WITH_ADDENDUM else "")
-        while True:
-            self.to_server.write(self.packets.take())
-            kind = await self.packets.number()
-            if kind == protocol.QUERY:
-                await self.serve_query(await protocol.read_query(self.packets, self.revision))
-            elif kind == protocol.DATA:
-                await self.forward_blocks()
+        """A client sends a query only after the last one has ended, so no answer is cut in two."""
+        has_addendum, has_blocks = self.revision >= protocol.WITH_ADDENDUM, False
+        try:
+            while True:
+                with self.memory.open_share(self.source) as share:
+                    async with in_background(self.forward_answers()):
+                        if has_addendum:
+                            self.http.parameters = [(b"quota_key", await self.packets.string())]
+                        if has_blocks:
+                            await self.forward_blocks()
+                        query, text = await self.forward_requests(share)
+                    has_addendum, has_blocks = False, await self.serve_query(query, text, share)
+                    del query, text
+        except StepError as error:  # the rest of the request is unread
+            self.to_client.write(packet_for(Answer.of(error.reply)))
+            await discard(self.packets.stream)
 
-    async def serve_query(self, query: Query) -> None:
-        if first_word(query.text) in QUERIES and b"system" in query.text:
-            typed, shown = protocol.string(query.text), protocol.string(as_one_server(query.text))
-            self.packets.read = self.packets.read.replace(typed, shown, 1)
-        if not await protocol.read_empty_block(self.packets, compressed=query.compressed):
+    async def forward_answers(self) -> None:
+        with suppress(OSError):
+            await forward(self.from_server, self.to_client)
+        self.to_client.close()
+
+    async def forward_requests(self, share: Share) -> tuple[Query, bytes]:
+        """Returns the next query that needs the translator, with its text."""
+        packets = self.packets
+        packets.reserve = lambda size: (
+            share.reserve(size) if size > MAX_HELLO_BYTES + STATEMENT_START_BYTES else None
+        )
+        while True:
+            self.to_server.write(packets.take())
+            await self.to_server.drain()
+            kind = await packets.number()
+            if kind in (protocol.CANCEL, protocol.PING):
+                continue
+            if kind == protocol.QUERY:
+                async with asyncio.timeout(READ_TIMEOUT_S):
+                    query, size = (
+                        await protocol.read_query(packets, self.revision),
+                        await packets.number(),
+                    )
+                    text = await packets.read_bytes(min(size, STATEMENT_START_BYTES))
+                    if needs_translator(text):
+                        check_size(size)
+                        return query, text + await packets.read_bytes(size - len(text))
+                for left in range(size - len(text), 0, -STATEMENT_START_BYTES):
+                    self.to_server.write(packets.take())
+                    await self.to_server.drain()
+                    await packets.read_bytes(min(left, STATEMENT_START_BYTES))
+                packets.read += await packets.stream.read(protocol.CHUNK_BYTES)
             await self.forward_blocks()
-        elif first_word(query.text) in SESSION_VERBS:
-            self.session.append(query.text)
-        elif self.needs_translation(query.text):
-            self.packets.take()
-            sign = protocol.no_progress(self.revision)
-            answer = await with_keep_alive(self.run(query), self.to_client, sign, KEEP_ALIVE_S)
-            self.to_client.write(packet_for(answer))
 
     async def forward_blocks(self) -> None:
-        chunk, tail = self.packets.take(), b""
+        chunk, tail, kept = self.packets.take(), b"", -protocol.MAX_EMPTY_BLOCK_BYTES
         while chunk:
             self.to_server.write(chunk)
             await self.to_server.drain()
-            tail = (tail + chunk)[-protocol.MAX_EMPTY_BLOCK_BYTES :]
+            tail = (tail + chunk[kept:])[kept:]
             if protocol.ENDS_WITH_EMPTY_BLOCK.search(tail):
                 return
             chunk = await self.packets.stream.read(protocol.CHUNK_BYTES)
 
-    def needs_translation(self, text: bytes) -> bool:
-        """Temporary tables exist only in the native connection."""
-        if first_word(text) == b"SYSTEM":
-            return scope_of(Statement.parse(text)) is not Scope.REPLICA
-        if first_word(text) not in SCHEMA_VERBS:
-            return False
-        statement = Statement.parse(text)
-        words = [each.word for each in statement.tokens[:5]]
-        if b"TEMPORARY" not in words:
-            return self.temporary_tables.isdisjoint(names_in(statement))
-        name = words.index(b"TEMPORARY") + 2
-        while statement.text_at(name).upper() in (b"IF", b"NOT", b"EXISTS"):
-            name += 1
-        self.temporary_tables.add(unquote(statement.text_at(name)))
+    async def serve_query(self, query: Query, text: bytes, share: Share) -> bool:
+        """Returns whether external tables follow, which are still to be forwarded."""
+        async with asyncio.timeout(READ_TIMEOUT_S):
+            if self.revision >= protocol.WITH_PARAMETERS:
+                parameters = await protocol.read_settings(self.packets, self.revision)
+                query = replace(query, parameters=parameters)
+            share.reserve(len(self.packets.read))
+            self.packets.read.clear()
+            is_whole = await protocol.read_empty_block(self.packets, compressed=query.compressed)
+        session = NativeSession(
+            address=self.http.address,
+            query=replace(query, id=query.id or str(uuid.uuid4()).encode()),
+            empty_block=self.packets.take() if is_whole else b"",
+            from_server=self.from_server,
+            to_server=self.to_server,
+            to_client=self.to_client,
+        )
+        self.has_cancelled = False
+        cancel, sign = asyncio.Event(), protocol.no_progress(self.revision)
+        async with in_background(self.await_cancel(cancel) if is_whole else asyncio.sleep(0)):
+            work = self.run(session, text, share, cancel)
+            result = await with_keep_alive(work, self.to_client, sign, KEEP_ALIVE_S)
+        if isinstance(result, bytes) and (cancel.is_set() or session.is_broken):
+            result = Answer.of(CANCELLED)
+        if isinstance(result, bytes):
+            self.to_server.write(result + session.empty_block)
+            return not is_whole
+        if not is_whole:
+            raise StepError(result.reply)
+        was_cancelled = self.has_cancelled and result.reply == CANCELLED
+        self.to_client.write(
+            packet_for(Answer() if was_cancelled else result)
+        )  # as the server does
+        if session.is_broken:
+            raise ProtocolError("the connection to the replica was lost")
         return False
 
-    async def run(self, query: Query) -> Answer:
-        """Uses a new HTTP session each time, so that none can expire while the client is idle."""
-        database = [(b"database", self.database)] if self.database else []
-        named = [(b"session_id", uuid.uuid4().hex.encode())]
-        use = f"USE {identifier(self.database.decode(errors='replace') or 'default')}".encode()
-        for text in [use, *self.session] if self.session else []:
-            await replace(self.client, parameters=named).run(Form(text))
-        parameters = [
-            *(named if self.session else database),
-            (b"query_id", query.id),
-            *query.settings,
-            *((b"param_" + name, unquote(value)) for name, value in query.parameters),
-        ]
-        return await execute(
-            replace(self.client, parameters=parameters), self.directory, query.text
-        )
+    async def await_cancel(self, cancel: asyncio.Event) -> None:
+        """The server too cancels the statement of a native client that leaves."""
+        with suppress(OSError):
+            if await self.packets.stream.read(1) != protocol.number(protocol.CANCEL):
+                self.packets.stream.set_exception(ConnectionResetError())
+        self.has_cancelled = True
+        cancel.set()
+
+    async def run(
+        self, session: NativeSession, text: bytes, share: Share, cancel: asyncio.Event
+    ) -> Answer | bytes:
+        """Returns the answer for the client, or the packet to pass on."""
+        query = session.query
+        values = [(b"param_" + each.name, unquote(each.value)) for each in query.parameters]
+        http = replace(self.http, parameters=[*self.http.parameters, *values])
+        client = await log_in(session, http, self.directory, share)
+        if isinstance(client, Answer):
+            is_read = first_word(text) == b"SELECT" and not session.is_broken
+            return query.encode(text) if is_read else client
+        client = replace(client, cancel=cancel)
+        try:
+            if session.empty_block and first_word(text) in TRANSLATED_VERBS:
+                return await execute(client, text)
+            shown = await prepare_query(client, text)
+        except StepError as error:
+            return Answer.of(error.reply)
+        return query.encode(shown, client.trail.mark.encode() if shown != text else b"")
+
+
+def login_headers(user: bytes, password: bytes) -> Pairs:
+    if b":" in user:  # separates the name from the password
+        return [(b"x-clickhouse-user", user), (b"x-clickhouse-key", password)]
+    return [(b"authorization", b"Basic " + base64.b64encode(user + b":" + password))]
 
 
 def packet_for(answer: Answer) -> bytes:
     if answer.ok:
         return protocol.number(protocol.END_OF_STREAM)
-    code = answer.code or NETWORK_ERROR
-    return protocol.exception(int(code), answer.text.removeprefix(f"Code: {code}. "))
+    message = answer.reply.text.removeprefix(f"Code: {answer.code}. ")
+    return protocol.exception(int(answer.code), message)

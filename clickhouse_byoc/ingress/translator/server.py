@@ -13,13 +13,14 @@ import structlog
 
 from clickhouse_byoc.contract.ingress import MAX_HEADER_BYTES, IngressFiles
 from clickhouse_byoc.ingress.directory import Directory
-from clickhouse_byoc.ingress.translator.client import new_transport
 from clickhouse_byoc.ingress.translator.http_requests import serve_http
+from clickhouse_byoc.ingress.translator.http_session import new_transport
 from clickhouse_byoc.ingress.translator.native_connections import serve_native
 from clickhouse_byoc.ingress.translator.native_protocol import ProtocolError
+from clickhouse_byoc.ingress.translator.resources import Memory
 
 Handler = Callable[
-    [httpx.AsyncBaseTransport, Directory, asyncio.StreamReader, asyncio.StreamWriter],
+    [httpx.AsyncBaseTransport, Directory, asyncio.StreamReader, asyncio.StreamWriter, Memory],
     Awaitable[None],
 ]
 
@@ -32,6 +33,7 @@ class Translator:
         self.transport = new_transport()
         self.directory = Directory(Path(files.directory))
         self.servers: list[asyncio.Server] = []
+        self.memory = Memory()
         self.connections = 0
 
     async def start(self) -> None:
@@ -49,12 +51,14 @@ class Translator:
         self.connections += 1
         with closing(writer):
             try:
-                await handler(self.transport, self.directory, reader, writer)
+                await handler(self.transport, self.directory, reader, writer, self.memory)
                 await writer.drain()
             except (asyncio.IncompleteReadError, ConnectionResetError, BrokenPipeError):
                 pass  # one side has left
             except asyncio.CancelledError:
                 pass  # the translator stops; Python before 3.11.8 would log this as an error
+            except TimeoutError:
+                log.warning("connection closed", why="a packet did not arrive in time")
             except ProtocolError as error:
                 log.warning("connection closed", why=str(error))
             except Exception as error:

@@ -9,7 +9,8 @@ from dataclasses import replace
 from clickhouse_byoc.operations.importing.catalog import Table
 from clickhouse_byoc.operations.importing.time_zones import Zoned, column_types, with_zoned_calls
 from clickhouse_byoc.sql.definition import Definition, Item, plain_items
-from clickhouse_byoc.sql.refusals import Form, with_shared_engine
+from clickhouse_byoc.sql.forms import Form
+from clickhouse_byoc.sql.refusals import with_shared_engine
 from clickhouse_byoc.warehouses.server.statements import literal
 
 CLAUSES = ("SETTINGS", "COMMENT", "AS", "DEFINER", "SQL")

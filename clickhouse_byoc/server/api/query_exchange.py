@@ -6,9 +6,8 @@ import contextlib
 import json
 import re
 import threading
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field, replace
-from functools import partial
 from typing import TypeVar
 from urllib.parse import urlencode
 
@@ -23,16 +22,16 @@ from starlette.types import Message, Receive, Scope, Send
 from clickhouse_byoc.errors import OperationError
 from clickhouse_byoc.operations.cluster import Cluster
 from clickhouse_byoc.operations.sql.console import Console, post
-from clickhouse_byoc.operations.sql.steps import WHOLE_ANSWER, reply_of, response_of
+from clickhouse_byoc.operations.sql.steps import Parameters, StepSender, response_of
 from clickhouse_byoc.operations.sql.target import Target, client_for
 from clickhouse_byoc.server.api.problems import ApiError, Problem, to_api_error
 from clickhouse_byoc.server.api.query_files import FileKind
 from clickhouse_byoc.server.api.responses import failure
-from clickhouse_byoc.sql.databases import on_all_replicas
-from clickhouse_byoc.sql.refusals import EXCEPTION_CODE, SCHEMA_VERBS, Form, next_form
+from clickhouse_byoc.sql.forms import Form, Reply, StepError
+from clickhouse_byoc.sql.limits import MAX_STATEMENT_BYTES
+from clickhouse_byoc.sql.recognition import needs_steps
+from clickhouse_byoc.sql.refusals import EXCEPTION_CODE, SCHEMA_VERBS, next_form
 from clickhouse_byoc.sql.statement import first_word
-from clickhouse_byoc.sql.steps import REFUSALS, Reply, first_form, run_steps, steps_for
-from clickhouse_byoc.sql.typed_text import new_mark
 
 MAX_QUERIES = 200
 """Concurrent queries in each server process. Additional ones wait."""
@@ -161,45 +160,46 @@ class QueryResponse(Response):
     def open(self) -> httpx.Response:
         self._found = cluster, console = self.find()
         self._client = client = console.connect(cluster)
-        if self.query.rows:
-            return self.ask(client, console.target, self.rows(), {})
-        mark = new_mark() if first_word(self.query.sql) in SCHEMA_VERBS else ""
-        target = replace(console.target, mark=mark)
-        step = partial(self.step, client, target)
-        form = first_form(self.query.sql, step)
-        if not isinstance(form, Form):
-            return response_of(run_steps(form, step))
-        while True:
-            answer = self.ask(client, target, form.text, form.settings)
-            code = answer.headers.get(EXCEPTION_CODE, "")
-            if code in REFUSALS and (steps := steps_for(form.text)):
-                answer.read()
-                return response_of(run_steps(steps, step))
-            following = next_form(form, code)
-            if following is None:
+        sender = StepSender(
+            client=client,
+            target=console.target,
+            parameters={**self.query.parameters, "query_id": self.query.query_id},
+            is_cancelled=lambda: self._abandoned,
+        )
+        sql = self.query.sql
+        if self.query.rows and first_word(sql) in SCHEMA_VERBS:  # the body is a part of it
+            sql, self.query = self.read_statement(), replace(self.query, rows=False)
+        try:
+            form = sender.prepare(sql) if needs_steps(sql) else Form(sql)
+        except StepError as error:
+            return response_of(error.reply)
+        while form:
+            body = self.rows() if self.query.rows else form.text
+            answer = self.ask(client, sender.target, body, sender.parameters_for(form))
+            if (form := next_form(form, answer.headers.get(EXCEPTION_CODE, ""))) is None:
                 return answer
             answer.read()  # frees the connection
-            form = following
+        return response_of(Reply())
 
-    def step(self, client: httpx.Client, target: Target, form: Form) -> Reply:
-        answer = self.ask(client, target, form.sent, {**form.settings, **WHOLE_ANSWER})
-        answer.read()
-        return reply_of(answer)
+    def read_statement(self) -> bytes:
+        """Reads just enough of a statement that is too long for it to be refused."""
+        text = bytearray()
+        for chunk in self.rows():
+            text += chunk[: max(MAX_STATEMENT_BYTES + 1 - len(text), 0)]
+        return bytes(text)
 
     def ask(
         self,
         client: httpx.Client,
         target: Target,
         body: bytes | Iterator[bytes],
-        settings: Mapping[str, str],
+        parameters: Parameters,
     ) -> httpx.Response:
         if self._abandoned:  # while the service woke up, so there was no query to kill
             raise ClientLeftError
-        parameters = ENDS_WITH_CLIENT | self.query.parameters | {"query_id": self.query.query_id}
-        parameters.update(settings)
         request = client.build_request(
             "POST",
-            f"{target.base}?{urlencode(parameters)}",
+            f"{target.base}?{urlencode({**ENDS_WITH_CLIENT, **parameters}, doseq=True)}",
             headers=target.headers() | {b"Accept-Encoding": self.encodings},
             content=body,
         )
@@ -214,7 +214,7 @@ class QueryResponse(Response):
 
     def rows(self) -> Iterator[bytes]:
         """Runs in the query's thread, and reads the request as fast as the service takes it."""
-        yield on_all_replicas(self.query.sql) + b"\n"
+        yield self.query.sql + b"\n"
         more = True
         while more:
             message = from_thread.run(self.next_message)

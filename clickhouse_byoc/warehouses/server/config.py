@@ -15,6 +15,7 @@ from clickhouse_byoc.contract.ports import (
     NATIVE_TLS_PORT,
     TCP_PORT,
 )
+from clickhouse_byoc.contract.query_settings import MAX_DROP_BYTES
 from clickhouse_byoc.contract.server_cloud import FromEnv
 from clickhouse_byoc.contract.service_spec import Size
 from clickhouse_byoc.warehouses.backups.storage import allowed_disks, external_id_masking
@@ -283,7 +284,7 @@ def tables(
         # Otherwise /ping succeeds before the tables are loaded, and also if one fails to load.
         "async_load_databases": False,
         "wait_dictionaries_load_at_startup": False,
-        "max_table_size_to_drop": 50_000_000_000,
+        "max_table_size_to_drop": MAX_DROP_BYTES,
     }
     if service.read_only:
         config["disable_insertion_and_mutation"] = True

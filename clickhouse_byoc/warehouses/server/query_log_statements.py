@@ -8,7 +8,8 @@ from clickhouse_byoc.warehouses.server.statements import literal
 
 OF_USERS = "is_initial_query AND user NOT IN ('', 'byoc_operator') AND NOT startsWith(user, '_')"
 OF_CLIENTS = f"{OF_USERS} AND NOT startsWith(query_id, '{HELPER_QUERY}')"
-IS_MARKED = f"startsWith(http_referer, '{MARK_PREFIX}')"
+MARK = "if(http_referer = '', toString(os_user), http_referer)"
+IS_MARKED = f"startsWith({MARK}, '{MARK_PREFIX}')"
 IS_RECORD = f"startsWith(query_id, '{RECORD_PREFIX}')"
 TYPED_TEXT = (
     f"argMin(if({IS_RECORD}, replaceRegexpOne(query, '^EXPLAIN AST[[:space:]]+', ''), query),"
@@ -47,7 +48,7 @@ FROM (
             AS last_code,
         maxMap(map(exception_code, exception)) AS errors
     FROM {ENDED} AND {IS_MARKED} AND ({OF_CLIENTS} OR {OF_USERS} AND is_record)
-    GROUP BY user, http_referer
+    GROUP BY user, {MARK}
 )) WHERE 1"""  # noqa: S608 - all parts are constants
 """One row for each statement that may have been translated, as if it had run as it was typed."""
 EARLIER_STEPS_S = 3600
@@ -117,7 +118,7 @@ RUN_WITH_ID = RUNS.replace("@chosen", "query_id = {id:String}")
 RUNNING = f"""
 SELECT query_id AS id, query AS text, user, elapsed AS seconds, read_rows,
     total_rows_approx AS expected_rows, greatest(memory_usage, 0) AS memory_bytes,
-    toBool(is_cancelled) AS is_cancelled, if({IS_MARKED}, http_referer, '') AS mark
+    toBool(is_cancelled) AS is_cancelled, if({IS_MARKED}, {MARK}, '') AS mark
 FROM system.processes WHERE {OF_CLIENTS}
 SETTINGS output_format_json_quote_64bit_integers = 0 FORMAT JSONEachRow
 """  # noqa: S608 - all parts are constants
@@ -126,10 +127,10 @@ SETTINGS output_format_json_quote_64bit_integers = 0 FORMAT JSONEachRow
 def typed_texts(marks: Iterable[str], seconds: float) -> str:
     """Finds what clients have sent for the steps that have been running for up to that long."""
     return f"""
-SELECT http_referer AS mark, user, {TYPED_TEXT} AS text FROM system.query_log
+SELECT {MARK} AS mark, user, {TYPED_TEXT} AS text FROM system.query_log
 WHERE event_date >= toDate(now() - {int(seconds) + EARLIER_STEPS_S})
     AND event_time >= now() - {int(seconds) + EARLIER_STEPS_S}
-    AND http_referer IN ({", ".join(map(literal, marks))}) AND is_initial_query
+    AND {MARK} IN ({", ".join(map(literal, marks))}) AND is_initial_query
 GROUP BY mark, user FORMAT JSONEachRow
 """  # noqa: S608 - the marks are quoted
 

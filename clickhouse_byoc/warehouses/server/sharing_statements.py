@@ -4,7 +4,8 @@ import re
 from itertools import pairwise
 
 from clickhouse_byoc.sql.definition import Definition
-from clickhouse_byoc.sql.refusals import Form, with_shared_engine
+from clickhouse_byoc.sql.forms import Form
+from clickhouse_byoc.sql.refusals import with_shared_engine
 from clickhouse_byoc.sql.statement import Statement
 from clickhouse_byoc.warehouses.server.statements import identifier, literal
 

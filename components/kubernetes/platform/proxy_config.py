@@ -14,6 +14,7 @@ from clickhouse_byoc.components.kubernetes.platform.proxy_routing import (
 )
 from clickhouse_byoc.contract.ingress import (
     ADDRESS_HEADER,
+    CLIENT_HEADER,
     DEREGISTRATION_DELAY,
     DIRECT,
     MAX_HEADER_BYTES,
@@ -308,6 +309,7 @@ backend http-translator
     mode http
     timeout server 24h
     http-request set-header {ADDRESS_HEADER} %[var(txn.address)]
+    http-request set-header {CLIENT_HEADER} %[src]
     server translator unix@{files.http_socket}
 
 backend native-translator

@@ -1,18 +1,14 @@
 """HAProxy's rules that choose a replica for each HTTP request, and recognize schema statements."""
 
 from clickhouse_byoc.contract.ingress import IngressFiles, Table
-from clickhouse_byoc.sql.refusals import TRANSLATED_VERBS
-from clickhouse_byoc.sql.topology import QUERIES, VIEWS
+from clickhouse_byoc.sql.recognition import NEEDS_TRANSLATOR, OWN_ROWS, STATEMENT_START_BYTES
 
 BLOCK_COMMENT = r"(?<comment>/\*(?:[^*/]++|(?&comment)|\*(?!/)|/(?!\*))*+\*/)"
 BLANKS = rf"(?:\s|\xef\xbb\xbf|(?:--|//|#)[^\n]*+\n|{BLOCK_COMMENT})*+"
 """White space and comments, which nest."""
-VERBS, READS, TABLES = (b"|".join(each).decode() for each in (TRANSLATED_VERBS, QUERIES, VIEWS))
-INSPECTION = rf"(?:{READS})\b[\s\S]*?\bsystem\W{{1,3}}(?:{TABLES})"
-SCHEMA_STATEMENT = rf"^{BLANKS}(?:{VERBS}|{INSPECTION})\b"
-FIRST_WORD = rf"^{BLANKS}[(a-z]\w*+[^\w]"
-STATEMENT_START_BYTES = 65_536
-"""A statement is recognized if its first word is within this many bytes of the body."""
+SCHEMA_STATEMENT = rf"^{BLANKS}{NEEDS_TRANSLATOR}"
+DECIDED = rf"^{BLANKS}(?:{OWN_ROWS}\W|(?!INSERT|WITH)[(a-z]\w*+\W)"
+"""Enough of the body has arrived to recognize the statement."""
 
 
 def admission(files: IngressFiles, phase: str) -> str:
@@ -84,19 +80,20 @@ if {{ url_param(session_id) -m beg dbt }}
 
 RECOGNITION = f"""\
     acl in_url url_param(query) -m len 1:
-    acl has_first_word req.body -i -m reg '{FIRST_WORD}'
+    acl decided req.body -i -m reg '{DECIDED}'
     acl compressed req.hdr(content-encoding) -m found
     acl compressed url_param(decompress) -m str 1
     http-request wait-for-body time 24h at-least 1 if METH_POST !in_url !compressed
     http-request wait-for-body time 24h at-least {STATEMENT_START_BYTES} \
-if METH_POST !in_url !compressed !has_first_word
+if METH_POST !in_url !compressed !decided
     acl schema_in_url url_param(query),url_dec(1) -i -m reg '{SCHEMA_STATEMENT}'
     acl schema_in_body req.body -i -m reg '{SCHEMA_STATEMENT}'
     http-request set-var(txn.translated) bool(1) \
 if METH_POST schema_in_url || METH_POST !in_url !compressed schema_in_body
     acl wants_progress url_param(send_progress_in_http_headers) -i -m str 1 true
-    # The translator reads a short compressed body, and passes on all but schema statements.
+    # The translator reads a short compressed body, and passes on all other statements.
     acl readable req.hdr(content-encoding) -i -m str gzip deflate zstd lz4
+    acl readable url_param(decompress) -m str 1
     http-request wait-for-body time 24h at-least {STATEMENT_START_BYTES} \
 if METH_POST !in_url readable !wants_progress
     http-request set-var(txn.translated) bool(1) \

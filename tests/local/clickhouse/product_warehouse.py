@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from pathlib import Path
 
-from clickhouse_byoc.contract.model import Service
+from clickhouse_byoc.contract.model import Service, Warehouse
 from clickhouse_byoc.contract.service_spec import Access
 from clickhouse_byoc.local.clickhouse.engine import Engine
 from clickhouse_byoc.warehouses.manifests.own_config import SETTINGS_PATH
@@ -37,10 +37,11 @@ def product_server(
     service: Service,
     rid: str,
     passwords: str = PASSWORD_FILE,
+    warehouse: Warehouse = LAKE,
 ) -> Server:
     (folder / "users.d").mkdir(parents=True)
     (folder / "users.d" / "passwords.xml").write_text(passwords)
-    for name, text in config_files(DEPLOYMENT, LAKE, service, rid).items():
+    for name, text in config_files(DEPLOYMENT, warehouse, service, rid).items():
         text = text.replace("/var/lib/clickhouse/", f"{folder}/data/")
         text = text.replace(service.host(rid), address)
         (folder / name).write_text(re.sub("<host>.*</host>", f"<host>{keeper}</host>", text))
@@ -63,6 +64,7 @@ def product_warehouse(
     folder: Path,
     services: Mapping[str, Service] = SERVICES,
     passwords: str = PASSWORD_FILE,
+    warehouse: Warehouse = LAKE,
 ) -> Iterator[dict[str, Server]]:
     """One Keeper, and a replica for each id. All have joined the database `default`."""
     host = f"{network}.160"
@@ -74,7 +76,7 @@ def product_warehouse(
     )
     servers = {
         rid: product_server(
-            engine, folder / rid, f"{network}.{number}", host, service, rid, passwords
+            engine, folder / rid, f"{network}.{number}", host, service, rid, passwords, warehouse
         )
         for number, (rid, service) in enumerate(services.items(), 161)
     }

@@ -17,6 +17,7 @@ from clickhouse_driver.errors import ServerException
 from clickhouse_byoc.contract.ingress import DIRECT, MIGRATIONS
 from clickhouse_byoc.contract.ports import HTTPS_PORT
 from clickhouse_byoc.ingress.translator import syncing
+from clickhouse_byoc.sql import sources
 from clickhouse_byoc.warehouses.server.idle_statements import FLUSH, activity
 from clickhouse_byoc.warehouses.server.statements import create_database
 from tests.ingress.proxy import DOMAIN, read_all
@@ -160,8 +161,7 @@ def test_errors_are_the_servers_and_nothing_unreplicated_gets_through(ingress):
         ingress.connect(f"main{DIRECT}")(plain)
 
 
-def test_an_alter_waits_for_the_queue_of_its_table(ingress, servers, monkeypatch):
-    monkeypatch.setattr(syncing, "MERGES_TIMEOUT_S", 60)
+def test_an_alter_waits_for_the_queue_of_its_table(ingress, servers):
     sql = ingress.connect()
     sql("CREATE TABLE wide (n Int8, old Int8) ENGINE = MergeTree ORDER BY n")
     servers["c"].query("SYSTEM STOP REPLICATION QUEUES wide")
@@ -308,7 +308,7 @@ def test_rows_that_arrive_while_a_replica_plans_a_mutation_are_not_missed(
 
 def test_a_mutation_fails_if_its_own_replica_does_not_catch_up(ingress, servers, monkeypatch):
     """The session has moved from the replica that took its rows."""
-    monkeypatch.setattr(syncing, "SYNC_TIMEOUT_S", 1)
+    monkeypatch.setattr(sources, "SYNC_TIMEOUT_S", 1)
     monkeypatch.setattr(syncing, "MERGES_TIMEOUT_S", 1)
     ingress.show(b={"serving": False})
     sql = ingress.connect()

@@ -1,0 +1,186 @@
+"""Sends the steps of a statement on the client's own native connection.
+
+So they have its user, roles, database, settings and temporary tables. The blocks of the answers are
+read to find their end, and have only simple columns.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import re
+import struct
+from dataclasses import dataclass, replace
+
+from clickhouse_byoc.ingress.translator import native_protocol as protocol
+from clickhouse_byoc.ingress.translator.answers import MAX_ANSWER_BYTES, Answer, no_answer
+from clickhouse_byoc.ingress.translator.compression import (
+    CHECKSUM_BYTES,
+    FRAME_HEADER,
+    OWN_FRAMES,
+    decompress,
+)
+from clickhouse_byoc.ingress.translator.native_protocol import (
+    PacketReader,
+    ProtocolError,
+    Query,
+    Setting,
+)
+from clickhouse_byoc.sql.context import carries_to_questions
+from clickhouse_byoc.sql.forms import CANCELLED, WHOLE_ANSWER, Copy, Form, Question, Record, Reply
+from clickhouse_byoc.sql.typed_text import helper_id
+
+DATA, PROFILE_INFO, TOTALS, EXTREMES, LOG, TABLE_COLUMNS, EVENTS, TIME_ZONE = (
+    1,
+    6,
+    7,
+    8,
+    10,
+    11,
+    14,
+    17,
+)
+RESULTS = (DATA, TOTALS, EXTREMES)
+LAYOUTS = {PROFILE_INFO: "nnnnnn", TABLE_COLUMNS: "ss", TIME_ZONE: "s"}
+WITH_CUSTOM_SERIALIZATION = 54454
+FIXED_WIDTH = re.compile(rb"(?:U?Int|Float|Enum|DateTime)(8|16|32|64)\b|DateTime\b")
+MAX_PACKET_BYTES = 4 * MAX_ANSWER_BYTES
+"""The syntax tree of a statement is longer than its text."""
+ANY_ENGINE = {"database_replicated_allow_only_replicated_engine": "0"}
+
+
+@dataclass(kw_only=True)
+class NativeSession:
+    address: str
+    query: Query
+    empty_block: bytes
+    """As the client has sent it, so with its compression."""
+    from_server: asyncio.StreamReader
+    to_server: asyncio.StreamWriter
+    to_client: asyncio.StreamWriter
+    is_broken: bool = False
+    """An answer was not read to its end, so the connection cannot be used again."""
+
+    async def send(self, form: Form, mark: str = "", cancel: asyncio.Event | None = None) -> Answer:
+        if profile := form.settings.get("profile"):  # this protocol cannot name a profile
+            exists = await self.send(
+                Question(b"SELECT 1 SETTINGS profile = '%s'" % profile.encode())
+            )
+            if not exists.ok:
+                return exists
+            form = replace(form, settings={**form.settings, **ANY_ENGINE})
+        if self.is_broken:
+            return no_answer(self.address, "it was closed")
+        query = self.query_for(form)
+        self.is_broken = True
+        block = self.empty_block if query.compressed else protocol.PLAIN_EMPTY_BLOCK
+        self.to_server.write(query.encode(form.text, mark.encode()) + block)
+        passing = asyncio.create_task(self.pass_on(cancel or asyncio.Event()))
+        try:
+            answer = await self.read_answer(form, query)
+        except (OSError, asyncio.IncompleteReadError, ProtocolError) as error:
+            return no_answer(self.address, type(error).__name__)
+        finally:
+            passing.cancel()
+        self.is_broken = False
+        # The server ends a cancelled query as if it had succeeded.
+        return Answer.of(CANCELLED) if answer.ok and cancel and cancel.is_set() else answer
+
+    async def pass_on(self, cancel: asyncio.Event) -> None:
+        await cancel.wait()
+        self.to_server.write(protocol.number(protocol.CANCEL))
+
+    def query_for(self, form: Form) -> Query:
+        query, chosen = self.query, dict(form.settings)
+        if isinstance(form, Question):
+            kept = [s for s in query.settings if carries_to_questions(s.name.decode("latin-1"))]
+            query = replace(query, id=helper_id().encode(), settings=kept)
+        query_id = chosen.pop("query_id", "").encode() or query.id
+        added = {
+            n.encode(): v.encode() for n, v in chosen.items() if n not in (*WHOLE_ANSWER, "profile")
+        }
+        settings = [each for each in query.settings if each.name not in added]
+        return replace(
+            query,
+            id=query_id,
+            settings=[*settings, *(Setting(*pair) for pair in added.items())],
+            compressed=query.compressed and not isinstance(form, Question | Record),
+        )
+
+    async def read_answer(self, form: Form, query: Query) -> Answer:
+        """The client gets the progress, logs and results of its own statement as they arrive."""
+        packets, value = PacketReader(self.from_server, MAX_PACKET_BYTES), b""
+        while (kind := await packets.number()) != protocol.END_OF_STREAM:
+            if kind == protocol.EXCEPTION:
+                return Answer.of(await read_exception(packets))
+            if kind in (*RESULTS, LOG, EVENTS):
+                await packets.skip("s")
+                blocks = FrameReader(packets) if kind in RESULTS and query.compressed else packets
+                first = await read_block(blocks, query.revision)
+                value = value or (first if kind == DATA else b"")
+            elif kind == protocol.PROGRESS:
+                await packets.skip("n" * protocol.progress_counters(query.revision))
+            elif kind in LAYOUTS:
+                await packets.skip(LAYOUTS[kind])
+            else:
+                raise ProtocolError("the server has sent an unknown packet")
+            is_ours = isinstance(form, Question | Record) or (
+                isinstance(form, Copy) and kind in RESULTS
+            )
+            is_read = self.to_client.transport.get_write_buffer_size() < protocol.CHUNK_BYTES
+            if not is_ours and not self.to_client.is_closing() and (is_read or kind in RESULTS):
+                self.to_client.write(packets.take())
+            packets.read.clear()
+        return Answer(body=value if isinstance(form, Question) else b"")
+
+
+class FrameReader(PacketReader):
+    """Reads the content of the compressed frames of one block."""
+
+    def __init__(self, frames: PacketReader) -> None:
+        super().__init__(frames.stream, frames.max_bytes)
+        self.frames = frames
+
+    async def read_bytes(self, size: int) -> bytes:
+        while len(self.read) < size:
+            frame = await self.frames.read_bytes(FRAME_HEADER.size)
+            rest = CHECKSUM_BYTES + FRAME_HEADER.unpack(frame)[1] - len(frame)
+            frame += await self.frames.read_bytes(rest)
+            if not (content := decompress(OWN_FRAMES, frame, self.max_bytes - len(self.read))):
+                raise ProtocolError("a block cannot be decompressed")
+            self.read += content
+        content, self.read[:size] = bytes(self.read[:size]), b""
+        return content
+
+
+async def read_exception(packets: PacketReader) -> Reply:
+    [code] = struct.unpack("<i", await packets.read_bytes(4))
+    _, message, _ = [await packets.string() for _ in range(3)]
+    await packets.read_bytes(1)  # the server never nests exceptions
+    return Reply(str(code), f"Code: {code}. {message.decode(errors='replace')}")
+
+
+async def read_block(packets: PacketReader, revision: int) -> bytes:
+    """Returns the first value of its last column, as text."""
+    await packets.read_bytes(8)  # BlockInfo
+    columns, rows, value = await packets.number(), await packets.number(), b""
+    for _ in range(columns):
+        _, kind = await packets.string(), await packets.string()
+        if revision >= WITH_CUSTOM_SERIALIZATION and await packets.number():
+            raise ProtocolError("a column has a custom serialization")
+        value = await read_column(packets, kind, rows) if rows else b""
+    return value
+
+
+async def read_column(packets: PacketReader, kind: bytes, rows: int) -> bytes:
+    if kind.startswith(b"Nullable("):
+        await packets.read_bytes(rows)
+        kind = kind.removeprefix(b"Nullable(")[:-1]
+    if kind == b"String":
+        first = await packets.string()
+        for _ in range(rows - 1):
+            await packets.string()
+        return first
+    if not (fixed := FIXED_WIDTH.match(kind)):
+        raise ProtocolError("a column has an unknown type")
+    width = int(fixed[1] or 32) // 8
+    return b"%d" % int.from_bytes((await packets.read_bytes(width * rows))[:width], "little")

@@ -1,0 +1,27 @@
+"""The properties of `fuzzing.py`, on seeded changes of its samples and on what fuzzing has found."""
+
+import random
+import re
+
+import pytest
+
+from tests.ingress.fuzzing import TARGETS
+
+PIECE = re.compile(rb"\s*(?:\w+|.)", re.DOTALL)
+FOUND = []
+
+
+@pytest.mark.parametrize(("target", "content"), FOUND)
+def test_what_fuzzing_has_found(target, content):
+    TARGETS[target][0](content)
+
+
+@pytest.mark.parametrize("target", TARGETS)
+def test_samples_that_are_cut_off_or_changed(target):
+    check, samples = TARGETS[target]
+    draw, known = random.Random(1), PIECE.findall(b" ".join(samples))
+    for pieces in map(PIECE.findall, samples):
+        for index in range(len(pieces) + 1):
+            check(b"".join(pieces[:index]))
+            other = draw.choice([b"", draw.choice(known), draw.randbytes(1)])
+            check(b"".join([*pieces[:index], other, *pieces[index + draw.randrange(3) :]]))
