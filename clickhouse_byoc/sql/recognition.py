@@ -19,7 +19,7 @@ MAX_HEAD_BYTES = 256 << 10
 VERBS, READS, TABLES = (b"|".join(each).decode() for each in (TRANSLATED_VERBS, QUERIES, VIEWS))
 INSPECTION = rf"(?:{READS})\b[\s\S]*?\bsystem\W{{1,3}}(?:{TABLES})"
 QUOTED = "|".join(rf"{mark}(?:[^{mark}\\]++|\\[\s\S])*+{mark}" for mark in (r"\x27", r"\x22", "`"))
-COMMENT = r"(?:--|//|#)[^\n]*+\n|/\*(?:[^*/]++|\*(?!/)|/(?!\*))*+\*/"
+COMMENT = r"(?:--|//|#)[^\n]*+|/\*(?:[^*/]++|\*(?!/)|/(?!\*))*+\*/"
 FILLER = rf"{QUOTED}|{COMMENT}|\.\w++|/(?!\*)|[^\w()\x27\x22`/,]"
 PLAIN_WORD = r"(?!(?:SELECT|WITH|FROM|JOIN|IN)\b)\w++"
 
@@ -42,12 +42,8 @@ NEEDS_TRANSLATOR = rf"(?:{VERBS}|{COPY}|{INSPECTION})\b"
 
 
 def needs_translator(start: bytes) -> bool:
-    """Reads a limited number of bytes. True also if those have only comments."""
     start = start[:STATEMENT_START_BYTES]
-    first = begin(start, 0)
-    if start[first : first + 2] in (b"", b"/*"):
-        return bool(start)
-    return bool(re.compile(NEEDS_TRANSLATOR.encode(), re.IGNORECASE).match(start, first))
+    return bool(re.compile(NEEDS_TRANSLATOR.encode(), re.IGNORECASE).match(start, begin(start, 0)))
 
 
 def needs_steps(text: bytes) -> bool:

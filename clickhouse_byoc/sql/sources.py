@@ -33,8 +33,8 @@ CLOCK_SKEW_S = 0.25
 """The clocks of two replicas may differ by this much."""
 MAX_FILTER_BYTES = 32 << 10
 """With more names, the server lists all tables: the question must stay below `max_query_size`."""
-NOT_ALLOWED = (ACCESS_DENIED, "164", "452")
-"""The user lacks a grant, or may not change a setting."""
+NOT_ALLOWED = (ACCESS_DENIED, "164", "452", "516")
+"""The user lacks a grant or may not change a setting, or its password changed after the login."""
 UNKNOWN_TABLE = "60"
 SYSTEM_DATABASES = ("system", "information_schema", "INFORMATION_SCHEMA")
 COLUMNS = (

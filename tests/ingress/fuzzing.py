@@ -4,10 +4,12 @@ python -m tests.ingress.fuzzing lexer|rewriting|requests|answers FOLDER -max_tot
 """
 
 import asyncio
+import gc
 import sys
 from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
+from types import FunctionType
 
 from clickhouse_byoc.ingress.translator import native_protocol as protocol
 from clickhouse_byoc.ingress.translator.http_session import HttpSession
@@ -33,11 +35,11 @@ from tests.sql.inserts import COPIES, OWN_ROWS
 STATEMENTS = [
     *map(str.encode, (*COPIES, *OWN_ROWS)),
     b"CREATE OR REPLACE TABLE d.t ON CLUSTER c (a Int8) ENGINE = Log() AS SELECT 1 COMMENT 'x';",
-    b"CREATE TABLE t ENGINE = MergeTree ORDER BY a SETTINGS non_replicated_deduplication_window = 1",
+    b"CREATE TABLE t ENGINE MergeTree ORDER BY a SETTINGS non_replicated_deduplication_window = 1",
     b"CREATE TABLE IF NOT EXISTS {t:Identifier} CLONE AS s ENGINE = Distributed(c, d, s)",
     b"CREATE MATERIALIZED VIEW v ENGINE = Log POPULATE AS SELECT $x$ ; $x$ FROM merge('s')",
     b"CREATE DATABASE IF NOT EXISTS d ON CLUSTER c ENGINE = Replicated('a', 'b', '{replica}')",
-    b"ALTER TABLE t RENAME COLUMN IF EXISTS a TO b, UPDATE b = 1 WHERE b IN s SETTINGS alter_sync = 2",
+    b"ALTER TABLE t RENAME COLUMN a TO b, UPDATE b = 1 WHERE b IN s SETTINGS alter_sync = 2",
     b"ALTER TABLE t ATTACH PARTITION 1, RESET SETTING non_replicated_deduplication_window",
     b"ALTER TABLE t MOVE PARTITION 1 TO TABLE `s\\x00`",
     b"DELETE FROM t WHERE dictHas('s', a) OR a IN (%s2) FORMAT Native" % (b"1," * 40),
@@ -154,7 +156,9 @@ def main() -> None:
     check, samples = TARGETS[sys.argv[1]]
     for number, sample in enumerate(samples):
         Path(sys.argv[2], f"sample-{number}").write_bytes(sample)
-    atheris.instrument_all()
+    for each in gc.get_objects():
+        if type(each) is FunctionType and str(each.__module__).startswith("clickhouse_byoc."):
+            atheris.instrument_func(each)
     atheris.Setup(sys.argv[1:], check)
     atheris.Fuzz()
 

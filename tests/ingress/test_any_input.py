@@ -1,4 +1,4 @@
-"""The properties of `fuzzing.py`, on seeded changes of its samples and on what fuzzing has found."""
+"""The properties of `fuzzing.py`, on seeded changes of its samples and on what it has found."""
 
 import random
 import re

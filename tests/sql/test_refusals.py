@@ -9,6 +9,7 @@ from clickhouse_byoc.sql.refusals import (
     UNKNOWN_STORAGE,
     next_form,
 )
+from clickhouse_byoc.sql.statement import Statement
 from clickhouse_byoc.sql.topology import as_one_server
 
 CHANGED = (

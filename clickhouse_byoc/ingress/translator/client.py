@@ -126,22 +126,23 @@ class Client:
             await self.pause(float(form.text))
             return Reply()
         if isinstance(form, Wait):
-            outside = self.http.on_replica(self.http.address)
-            return (await self.wait_for(outside.send(form))).reply
+            return (await self.wait_for(self.send_to(self.replica, form))).reply
         return (await self.watch(self.session.send(form))).reply
 
     async def ask_replica(self, replica: Replica, steps: Steps[Result]) -> Result:
-        """Runs steps that change nothing, outside of the session. They name their tables in full,
-        because the statement may have dropped its current database."""
+        """Runs steps that change nothing, outside of the session."""
 
         async def reply_to(form: Form) -> Reply:
             if isinstance(form, Pause):
                 return await asyncio.sleep(float(form.text), Reply())
-            form = replace(form, settings={**form.settings, "database": "system"})
-            sent = self.http.on_replica(replica.address).send(form)
-            return (await self.watch(sent, replica.address)).reply
+            return (await self.send_to(replica, form)).reply
 
         return await drive(steps, reply_to)
+
+    async def send_to(self, replica: Replica, form: Form) -> Answer:
+        """The form must name its tables in full: the current database may have been dropped."""
+        form = replace(form, settings={**form.settings, "database": "system"})
+        return await self.watch(self.http.on_replica(replica.address).send(form), replica.address)
 
     async def wait_for(self, work: Awaitable[Result]) -> Result:
         """Awaits work outside of the session. Raises StepError if the statement is cancelled."""

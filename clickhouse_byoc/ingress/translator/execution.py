@@ -162,9 +162,7 @@ async def run_steps(client: Client, steps: Steps[None]) -> Answer:
 async def clean_up_anywhere(client: Client, form: Cleanup) -> Answer:
     form = replace(form, settings=client.settings)
     for replica in (*client.other_writers(), client.replica):
-        answer = await client.watch(
-            client.http.on_replica(replica.address).send(form), replica.address
-        )
+        answer = await client.send_to(replica, form)
         if answer.code != NETWORK_ERROR:
             break
     return answer

@@ -15,7 +15,7 @@ MAX_BYTES = 110 << 20
 """The container has 192 MiB, of which the program and one running parser need about 70."""
 CLIENT_SHARE = 2 / 3
 """One client address may take this share of what the others leave."""
-REQUEST_BYTES, BYTES_PER_BYTE, BYTES_PER_TOKEN = 64 << 10, 8, 600
+REQUEST_BYTES, BYTES_PER_BYTE, BYTES_PER_TOKEN = 64 << 10, 8, 700
 """Estimates that include the copies which a translation makes."""
 MAX_INLINE_BYTES = 8 << 10
 TOO_MANY_QUERIES = "202"

@@ -53,7 +53,7 @@ class Lab:
         ingress.connect()(f"CREATE DATABASE {self.db}")
         self.sql = self.connect("https")
         self.sql("CREATE TABLE s (id UInt64) ENGINE = MergeTree ORDER BY id")
-        self.sql("CREATE TABLE t ENGINE = MergeTree ORDER BY id AS SELECT 1::UInt64 id, 'x' format")
+        self.sql("CREATE TABLE t (id UInt64, format String) ENGINE = Log AS SELECT 1, 'x'")
 
     def on(self, rid, text):
         return self.ingress.servers[rid].query(text, database=self.db)
@@ -124,8 +124,7 @@ def test_a_native_statement_acts_in_the_database_of_its_connection(lab):
     assert lab.sql(f"EXISTS {db}") == "0"
     sql(f"USE {db}")
     sql(f"DROP DATABASE {db}")
-    with pytest.raises(ServerException, match="does not exist"):
-        sql(f"DROP TABLE IF EXISTS {db}")
+    sql(f"DROP TABLE IF EXISTS {db}")
     assert lab.ingress.connect()(f"EXISTS default.{db}") == "1"
 
 
@@ -292,8 +291,8 @@ def test_every_form_of_a_copy_is_refused_on_a_replica_that_stays_behind(lab, mon
 def test_a_synchronous_statement_has_taken_effect_on_the_other_replica(lab, grants):
     sql = lab.connect("https", lab.add_user(grants))
     lab.sql(
-        "CREATE TABLE r (id Int8, n Int8) ENGINE = ReplacingMergeTree PARTITION BY id % 2 ORDER BY id"
-        " SETTINGS enable_block_number_column = 1, enable_block_offset_column = 1"
+        "CREATE TABLE r (id Int8, n Int8) ENGINE = ReplacingMergeTree PARTITION BY id % 2"
+        " ORDER BY id SETTINGS enable_block_number_column = 1, enable_block_offset_column = 1"
     )
     lab.sql("INSERT INTO r VALUES (1, 1), (1, 1), (2, 1), (3, 1)", optimize_on_insert=0)
     lab.on("c", "SYSTEM SYNC REPLICA r")
