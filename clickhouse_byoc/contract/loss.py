@@ -45,10 +45,16 @@ class TableLoss:
     """ClickHouse gives them up if no other replica has them."""
     acknowledged: Annotated[tuple[str, ...], Field("Parts of the last acknowledgement.")] = ()
     """The servers' logs still name them."""
+    dropped: Annotated[bool, Field("Whether every running replica has lost the table.")] = False
+    """Its parts are not known, and count as one."""
 
     @property
     def lacks_rows(self) -> bool:
-        return bool(self.awaited) or self.lost > sum(part.restored for part in self.parts)
+        return (
+            self.dropped
+            or bool(self.awaited)
+            or self.lost > sum(part.restored for part in self.parts)
+        )
 
 
 @stored(omit_default=True)

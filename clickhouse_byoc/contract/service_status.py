@@ -237,7 +237,7 @@ class ServiceReport(ObjectStatus):
 
 @dataclass(frozen=True, kw_only=True)
 class ServiceStatus(ServiceReport):
-    """The autoscaler and the write check own the further fields."""
+    """The autoscaler and the checks of writes and tables own the further fields."""
 
     recommendation: Annotated[
         SizeRecommendation | None, Field("Autoscaling recommendation and its reason.")
@@ -246,6 +246,12 @@ class ServiceStatus(ServiceReport):
     write_failure: Annotated[
         WriteFailureStatus | None, Field("Why inserts cannot be stored; absent while they can.")
     ] = None
+    table_problems: Annotated[
+        tuple[str, ...], Field("Databases that have stopped replicating, and abandoned drafts.")
+    ] = ()
+    reattaching: Annotated[
+        str, Field("REPLICA/DATABASE that the controller has detached, and will attach again.")
+    ] = ""
 
 
 def service_status_of(document: ReadOnlyDocument) -> ServiceStatus:

@@ -100,6 +100,9 @@ class Probe:
     incomplete_databases: tuple[str, ...] = ()
     """Databases of the warehouse whose tables it may not have created yet, or whose changes it
     does not follow."""
+    stopped_databases: tuple[str, ...] = ()
+    """Those of them that it has followed before. Their tables do not count as read-only, or the
+    replica that has kept the most of them would be the worst."""
     broken_tables_in: tuple[str, ...] = ()
     """Databases to which ClickHouse moved tables that the warehouse no longer has. These tables may
     never be in sync, so the figures below leave them out."""
@@ -306,7 +309,9 @@ def describe_lag(replica: ReplicaSeen, limits: Limits) -> str:
     if probe is None or replica.pod is not PodPhase.READY:
         return "not responding"
     incomplete = ", ".join(probe.incomplete_databases)
+    stopped = ", ".join(probe.stopped_databases)
     lags = {
+        f"not replicating database {stopped}": stopped,
         f"creating the tables of {incomplete}": incomplete,
         "joining the warehouse": not probe.joined or probe.lacks,
         plan.waits_for or "applying changes of databases": not plan.settled,

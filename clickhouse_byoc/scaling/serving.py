@@ -112,7 +112,8 @@ def rank(replica: ReplicaSeen) -> tuple[int, ...]:
     """Sort key for replicas that respond, best first. Without Keeper, or with read-only tables, a
     replica does not know what it lacks."""
     probe = probe_of(replica)
-    unwritable = (probe.keeper_lost, probe.volume_full, probe.readonly_tables)
+    stopped = len(probe.stopped_databases)
+    unwritable = (probe.keeper_lost, probe.volume_full, stopped, probe.readonly_tables)
     return (*unwritable, probe.overdue_parts, probe.late_parts)
 
 
@@ -127,6 +128,9 @@ def handicap(replica: ReplicaSeen, rival: ReplicaSeen) -> str:
         return "has no connection to Keeper" if own.keeper_lost else ""
     if own.volume_full != other.volume_full:
         return "has a full volume" if own.volume_full else ""
+    if own.stopped_databases != other.stopped_databases:
+        is_worse = set(own.stopped_databases) > set(other.stopped_databases)
+        return "has stopped replicating a database" if is_worse else ""
     if own.readonly_tables != other.readonly_tables:
         return "has read-only tables" if own.readonly_tables > other.readonly_tables else ""
     return "is far behind" if own.overdue_parts > CLEARLY_MORE * other.overdue_parts else ""

@@ -155,6 +155,9 @@ class MemoryBackupSql:
     def gather(self, login: Login, peers: Iterable[Peer], databases: Sequence[str]) -> LeftOut:
         return LeftOut()
 
+    def stopped_databases(self, login: Login, peer: Peer) -> Sequence[str]:
+        return ()
+
     def cancel(self, login: Login, peer: Peer, identity: str) -> None:
         self.operations[peer.address, identity] = 0
         self.failed[identity] = "cancelled"

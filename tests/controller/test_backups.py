@@ -70,6 +70,13 @@ def test_rows_that_never_arrive_make_a_backup_incomplete(lake: Stage) -> None:
     assert "the latest rows of default.visits" in status(lake, "late")["message"]
 
 
+def test_a_database_whose_replication_has_stopped_makes_a_backup_incomplete(lake: Stage) -> None:
+    lake.backup_sql.stopped_databases = lambda login, peer: ["default"]
+    ask(lake, "first")
+    lake.run(lambda: status(lake, "first").get("phase") == "Incomplete")
+    assert "any tables of default that replica" in status(lake, "first")["message"]
+
+
 def test_a_backup_that_lacks_a_database_is_not_called_good(lake: Stage) -> None:
     ask(lake, "first")
     finish(lake, "first")

@@ -13,6 +13,13 @@ from clickhouse_byoc.controller.cluster import Login
 from clickhouse_byoc.controller.health.loss_survey import INTERVAL, LossSurvey
 from clickhouse_byoc.controller.kubernetes.client import WAREHOUSE
 from clickhouse_byoc.warehouses.loss import statements
+from clickhouse_byoc.warehouses.loss.record import acknowledged, with_dropped
+from clickhouse_byoc.warehouses.server.drafts import DRAFTS
+from clickhouse_byoc.warehouses.server.stopped_databases import (
+    STOPPED,
+    ListedTable,
+    StoppedDatabase,
+)
 from tests.controller.stage import PRIMARY, Stage
 from tests.controller.test_backups import ask, finish, gone, status
 from tests.telemetry.test_wanted_state import gauges
@@ -53,6 +60,8 @@ class Lake:
             statements.BROKEN_PARTS: [{"id": "u", "name": f"broken_{each}"} for each in broken],
             statements.AWAITED_PARTS: [{"id": "u", "name": each} for each in self.awaited],
             statements.EMPTY_PARTS: [],
+            STOPPED: [],
+            DRAFTS: [],
         }
         if "system.text_log" in statement:
             return [{"table": "shop.sales", "name": each} for each in self.logged]
@@ -112,7 +121,7 @@ def lake(running_lake: Stage) -> Lake:
     return Lake(stage=running_lake.copy())
 
 
-def test_a_healthy_warehouse_costs_one_cheap_query_for_each_replica(lake: Lake) -> None:
+def test_a_healthy_warehouse_has_its_counters_read_only_once(lake: Lake) -> None:
     assert lake.survey(rounds=5) == Loss()
     assert (lake.asked.count(statements.SIGNS), lake.asked.count(statements.COUNTS)) == (10, 2)
     assert "loss" not in lake.stage.status("lake", "Warehouse")
@@ -233,3 +242,12 @@ def test_no_other_copy_is_attached_after_a_statement_without_an_answer(lake: Lak
     lake.silent = set()
     assert not lake.request(RESTORE_PARTS, "3").restore_notes
     assert lake.attached == [(A, PART)]
+
+
+def test_a_dropped_table_is_one_loss_that_can_be_acknowledged(lake: Lake) -> None:
+    now, tables = lake.stage.kube.now, (ListedTable(name="größe", uuid="u", stores_rows=True),)
+    stopped = StoppedDatabase(rid=A, name="x", missing=tables, lost=tables, needs_repair=True)
+    loss = with_dropped(Loss(), [stopped], now)
+    assert [table.name for table in loss.open_tables] == ["x.`größe`"]
+    assert with_dropped(loss, [stopped], now + INTERVAL) == loss
+    assert not any(table.lacks_rows for table in acknowledged(loss, loss.id, now).tables)

@@ -21,6 +21,7 @@ UNFETCHABLE = {
 }
 FAULTS = {
     "far behind": UNFETCHABLE,
+    "a stopped database": {"stopped_databases": ("x",)},
     "read-only": {"readonly_tables": 1},
     "full": {"volume_full": True},
     "without Keeper": {"keeper_lost": True, "readonly_tables": 5},

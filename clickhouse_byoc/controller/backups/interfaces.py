@@ -98,6 +98,10 @@ class BackupSql(Protocol):
         """Flush buffered rows, and find what BACKUP would leave out."""
         ...
 
+    def stopped_databases(self, login: Login, peer: Peer) -> Sequence[str]:
+        """Returns the databases whose changes the replica does not follow."""
+        ...
+
     def cancel(self, login: Login, peer: Peer, identity: str) -> None: ...
 
     def figures(

@@ -110,6 +110,10 @@ class SqlBackups:
                 notes.append(f"anything detached on replica {peer.rid}, which could not be listed")
         return LeftOut(missing=tuple(missing), notes=tuple(sorted(set(notes))))
 
+    def stopped_databases(self, login: Login, peer: Peer) -> Sequence[str]:
+        rows = self.sql.rows(login, peer.address, statements.INACTIVE_DATABASES)
+        return [row["cluster"] for row in rows]
+
     def texts(self, login: Login, peer: Peer, statement: str) -> list[str]:
         return [row["text"] for row in self.sql.rows(login, peer.address, statement)]
 

@@ -14,7 +14,8 @@ from clickhouse_byoc.contract.model import Warehouse
 from clickhouse_byoc.contract.schemas.records import write
 from clickhouse_byoc.controller.clickhouse.sql_client import RejectedError, Sql, SqlError
 from clickhouse_byoc.controller.cluster import Cluster, Key, Login
-from clickhouse_byoc.controller.health.rounds import Checks
+from clickhouse_byoc.controller.health.rounds import Checks, run_logged
+from clickhouse_byoc.controller.health.table_checks import TableChecks
 from clickhouse_byoc.controller.kubernetes.client import WAREHOUSE, KubeClient
 from clickhouse_byoc.scaling.replicas import PodPhase
 from clickhouse_byoc.warehouses.loss import statements
@@ -24,6 +25,7 @@ from clickhouse_byoc.warehouses.loss.record import (
     TableReport,
     acknowledged,
     part_in,
+    with_dropped,
     with_reports,
 )
 from clickhouse_byoc.warehouses.loss.restoration import PartKey, attachments, left_out, with_parts
@@ -52,12 +54,14 @@ class LossSurvey:
     clock: Callable[[], datetime]
     asked_at: dict[str, datetime] = field(default_factory=dict)
     quiet: dict[str, QuietLook] = field(default_factory=dict)
+    table_checks: dict[str, TableChecks] = field(default_factory=dict)
 
     def due(self) -> Checks:
         names = {each["metadata"]["name"] for each in self.kube.list(WAREHOUSE, self.namespace, {})}
         for name in set(self.asked_at.copy()) - names:
             self.asked_at.pop(name)
             self.quiet.pop(name, None)
+            self.table_checks.pop(name, None)
         return {name: partial(self.survey, name) for name in names}
 
     def survey(self, name: str) -> None:
@@ -83,6 +87,17 @@ class LossSurvey:
         warehouse = self.record(warehouse, acknowledged(loss, warehouse.loss_acknowledgement, now))
         if wants_restore(warehouse):
             self.restore(login, warehouse, running, reports)
+        elif login:
+            run_logged(name, partial(self.check_tables, login, warehouse))
+
+    def check_tables(self, login: Login, warehouse: Warehouse) -> None:
+        """These checks are part of the survey, so that the record of a loss has only one writer."""
+        new = TableChecks(cluster=self.cluster, sql=self.sql, clock=self.clock)
+        self.table_checks.setdefault(warehouse.name, new).check(
+            login,
+            warehouse,
+            lambda found: self.record(warehouse, with_dropped(warehouse.loss, found, self.clock())),
+        )
 
     def read(
         self, login: Login, warehouse: Warehouse, running: Mapping[str, str], *, urgent: bool

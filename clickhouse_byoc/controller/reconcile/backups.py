@@ -226,12 +226,12 @@ def take_step(
         case BackupAction.BEGIN:
             tools.objects.report(with_databases(backup, view, tools))
         case BackupAction.SEND:
-            send(backup, view, tools)
+            send(with_stopped_databases(backup, view, tools), view, tools)
         case BackupAction.FOLLOW:
             tools.objects.report(backup)
         case BackupAction.FINISH:
             backup = backup.with_missing(missing_from_backups(view.warehouse))
-            backup = verify_backup(backup, view, tools)
+            backup = verify_backup(with_stopped_databases(backup, view, tools), view, tools)
             try_to_record(backup, records)
             tools.objects.report(backup)
             step = replace(step, reason=backup.reason, message=backup.message)
@@ -307,6 +307,15 @@ def with_databases(backup: Backup, view: BackupsPass, tools: BackupTools) -> Bac
 def inactive_objects(warehouse: Warehouse | None) -> list[str]:
     count = warehouse.restore.inactive_count if warehouse and warehouse.restore else 0
     return [f"the definitions of {count} objects that wait for activation"] if count else []
+
+
+def with_stopped_databases(backup: Backup, view: BackupsPass, tools: BackupTools) -> Backup:
+    """BACKUP silently skips the rows of tables that the replica lacks."""
+    return backup.with_missing(
+        f"any tables of {name} that replica {backup.rid} lacks, where its replication has stopped"
+        for name in tools.sql.stopped_databases(*view.peer(backup.rid))
+        if name in backup.databases
+    )
 
 
 def send(backup: Backup, view: BackupsPass, tools: BackupTools) -> None:

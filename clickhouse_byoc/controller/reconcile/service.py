@@ -284,7 +284,13 @@ def report(
     conditions.extend(insert_conditions(seen, reported, world.cluster))
     conditions.extend(sizing_conditions(reported.status, service.schedule, now))
     conditions = with_health(
-        conditions, service, seen.warehouse, seen.replicas, decision.phase, decision.step
+        conditions,
+        service,
+        seen.warehouse,
+        seen.replicas,
+        decision.phase,
+        decision.step,
+        reported.status.table_problems,
     )
     conditions.extend(database_conditions(seen.replicas))
     conditions.extend(seed_conditions(seen.replicas))

@@ -30,6 +30,7 @@ def with_health(
     seen: ObservedReplicas,
     phase: Phase,
     step: Step,
+    table_problems: Sequence[str],
 ) -> list[Condition]:
     """Adds health conditions, each only while there is a problem. A service that is not ready
     because of its replicas repeats the explanation in its readiness, where users look first."""
@@ -43,7 +44,7 @@ def with_health(
             else each
             for each in conditions
         ]
-    return [*conditions, *filter(None, (replicas, tables_health(seen)))]
+    return [*conditions, *filter(None, (replicas, tables_health(seen, table_problems)))]
 
 
 def replicas_health(
@@ -137,10 +138,10 @@ def problem_of(service: Service, seen: ObservedReplicas, replica: ReplicaSeen) -
     return ""
 
 
-def tables_health(seen: ObservedReplicas) -> Condition | None:
+def tables_health(seen: ObservedReplicas, problems: Sequence[str]) -> Condition | None:
     faults = sorted({fault for replica in seen.replicas for fault in replica.faults})
     left_out = {r.repairing for r in seen.replicas if r.repairing and r.faults}
-    faults = [*(f"table {name} is left out" for name in sorted(left_out)), *faults]
+    faults = [*(f"table {name} is left out" for name in sorted(left_out)), *faults, *problems]
     if not faults:
         return None
     return Condition(

@@ -55,6 +55,11 @@ def how_to_get_awaited(table: TableLoss) -> str:
 
 
 def describe_table(table: TableLoss) -> str:
+    if table.dropped:
+        return (
+            f"Table {table.name} vanished from every running replica, as after a refused DROP"
+            " DATABASE, and returns empty unless a stopped replica has its rows"
+        )
     names = (*(part.name for part in table.parts), *table.awaited)
     partitions = sorted({name.partition("_")[0] for name in names})
     where = ", ".join(partitions[:MAX_PARTITIONS_SHOWN])
@@ -72,7 +77,11 @@ def describe_table(table: TableLoss) -> str:
 
 def missing_from_backups(warehouse: Warehouse | None) -> list[str]:
     tables = warehouse.loss.tables if warehouse else ()
-    return [f"the lost parts of {table.name}" for table in tables if table.lacks_rows]
+    return [
+        f"the lost {'rows' if table.dropped else 'parts'} of {table.name}"
+        for table in tables
+        if table.lacks_rows
+    ]
 
 
 def last_complete_backup(backups: Iterable[Backup], lost_since: datetime | None) -> list[str]:

@@ -8,6 +8,7 @@ from datetime import datetime
 from clickhouse_byoc.contract.loss import MAX_PARTS, Loss, LostPart, TableLoss
 from clickhouse_byoc.warehouses.server.inventory import qualified_name
 from clickhouse_byoc.warehouses.server.parts import NAME
+from clickhouse_byoc.warehouses.server.stopped_databases import StoppedDatabase
 
 FOLDER = re.compile(rf"(attaching_)?broken(-on-start)?_(?P<part>{NAME.pattern})(_try\d+)?")
 MAX_AWAITED = 5
@@ -85,12 +86,30 @@ def updated_table(table: TableLoss, seen: Sequence[TableReport], room: int) -> T
     )
 
 
+def with_dropped(loss: Loss, databases: Sequence[StoppedDatabase], now: datetime) -> Loss:
+    tables = {table.uuid: table for table in loss.tables}
+    for database in databases:
+        for each in database.lost:
+            name = qualified_name(database.name, each.name)
+            table = tables.get(each.uuid, TableLoss(uuid=each.uuid, name=name))
+            if not table.dropped:
+                tables[each.uuid] = replace(table, dropped=True, lost=table.lost + 1)
+                loss = replace(loss, since=loss.since or now)
+    return replace(loss, tables=tuple(tables.values()))
+
+
 def acknowledged(loss: Loss, request: str, now: datetime) -> Loss:
     """Awaited parts stay: they are not lost yet."""
     if not request or request != loss.id:
         return loss
     tables = tuple(
-        replace(table, lost=0, parts=(), acknowledged=tuple(part.name for part in table.parts))
+        replace(
+            table,
+            lost=0,
+            dropped=False,
+            parts=(),
+            acknowledged=tuple(part.name for part in table.parts),
+        )
         for table in loss.tables
     )
     waits = any(table.awaited for table in tables)

@@ -41,8 +41,12 @@ def created_database(statement: str) -> tuple[str, str] | None:
 
 
 def drop_time(name: str, since: datetime) -> str:
-    """The time of the first DROP DATABASE in microseconds; no row if there was none."""
+    """The time of the first DROP DATABASE in microseconds; no row if there was none.
+
+    A statement with ON CLUSTER starts even if every replica refuses it. Each logs its own attempt.
+    """
     kind = "query_kind = 'Drop' AND match(query, '(?is)DROP\\\\s+DATABASE')"
+    kind += " AND NOT (is_initial_query AND match(query, '(?is)\\\\sON\\\\s+CLUSTER'))"
     return first_logged_time(name, kind, int(since.timestamp()) * 1_000_000)
 
 

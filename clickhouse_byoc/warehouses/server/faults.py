@@ -7,7 +7,11 @@ from collections.abc import Mapping
 
 from clickhouse_byoc.contract.pipes.model import LOCAL_DATABASE
 from clickhouse_byoc.warehouses.server.inventory import qualified_name
-from clickhouse_byoc.warehouses.server.statements import BROKEN_SUFFIXES, literal
+from clickhouse_byoc.warehouses.server.statements import (
+    BROKEN_SUFFIXES,
+    INACTIVE_DATABASES,
+    literal,
+)
 
 MAX_FAULTS = 100
 ERROR_NAME = literal(r"\(([A-Z][A-Z0-9_]+)\)(?: \(version|,? Stack trace|\s*$)")
@@ -16,7 +20,7 @@ RELOAD_COLLECTIONS = "CREATE NAMED COLLECTION reload AS a = 1; DROP NAMED COLLEC
 PART = r"(?:`[^`]+`|\w+)"
 TARGET = literal(rf"^CREATE MATERIALIZED VIEW {PART}\.{PART} TO ({PART}\.{PART})")
 
-# A new table is briefly read-only.
+# A new table is briefly read-only. Restarting a table does not help if its database has stopped.
 FAULTS = f"""
 SELECT kind, database, name, id, extract(text, {ERROR_NAME}) AS error FROM (
     SELECT 'mutation' AS kind, database, table AS name, mutation_id AS id,
@@ -28,6 +32,7 @@ SELECT kind, database, name, id, extract(text, {ERROR_NAME}) AS error FROM (
     FROM system.view_refreshes WHERE exception != '' AND status != 'Disabled'
     UNION ALL SELECT 'readonly', database, table, '', '' FROM system.replicas
     WHERE is_readonly AND NOT is_session_expired AND ifNull(readonly_start_time, 0) < now() - 20
+        AND database NOT IN ({INACTIVE_DATABASES})
     UNION ALL SELECT 'view', database, name,
         replaceAll(extract(create_table_query, {TARGET}), '`', '') AS target, ''
     FROM system.tables WHERE engine = 'MaterializedView' AND target != ''
@@ -41,11 +46,14 @@ WHERE database NOT IN ('system', '{LOCAL_DATABASE}')
 ORDER BY kind, database, name, id LIMIT {MAX_FAULTS} FORMAT JSONEachRow
 """  # noqa: S608 - all names are constants
 
+HAS_TEXT_LOG = "SELECT 1 FROM system.tables WHERE database = 'system' AND name = 'text_log'"
+
 # A replica that recovers a database stops at the first table that it cannot create, and begins
 # again after five seconds.
 STALLED_DATABASES = f"""
 SELECT 'database' AS kind, '' AS database, extract(logger_name, '^DDLWorker[(](.*)[)]$') AS name,
-    '' AS id, extract(argMax(message, event_time), {ERROR_NAME}) AS error
+    if(name IN (SELECT database FROM system.dropped_tables), 'dropped', '') AS id,
+    extract(argMax(message, event_time), {ERROR_NAME}) AS error
 FROM system.text_log WHERE event_date >= yesterday() AND event_time > now() - 30
     AND startsWith(logger_name, 'DDLWorker(') AND startsWith(message, 'Error on initialization')
 GROUP BY name HAVING count() > 1 AND error != 'KEEPER_EXCEPTION' FORMAT JSONEachRow
@@ -73,6 +81,11 @@ def describe_fault(row: Mapping[str, str], service: str, rid: str) -> str:
             return (
                 f"refreshing view {name} {fails}; repair its source and run SYSTEM REFRESH VIEW"
                 f" {name}, or run DROP VIEW {name}"
+            )
+        case "database" if row["id"] and row["error"] == "TABLE_ALREADY_EXISTS":
+            return (
+                f"database {name} gets its missing tables once the server has deleted the dropped"
+                " ones, by default after 8 minutes; CREATE and ALTER fail until then"
             )
         case "database":
             return (

@@ -108,7 +108,9 @@ def describe(findings: Sequence[Finding]) -> str:
 
 
 def qualified_name(database: str, table: str) -> str:
-    return ".".join(n if n.isidentifier() else identifier(n) for n in (database, table))
+    return ".".join(
+        n if n.isascii() and n.isidentifier() else identifier(n) for n in (database, table)
+    )
 
 
 def local_rows(tables: Iterable[TableSeen]) -> Iterator[Finding]:

@@ -38,9 +38,15 @@ SELECT count() - countIf(type = 'MERGE_PARTS' AND failed)
 FROM system.replication_queue WHERE {NOT_SET_ASIDE} GROUP BY database, table
 """  # noqa: S608 - all names are constants
 
+# A replica is active in a database while it follows its changes. Only Keeper knows that.
+INACTIVE_DATABASES = """
+SELECT cluster FROM system.clusters WHERE is_active = 0
+    AND database_replica_name = getMacro('replica')
+    AND cluster IN (SELECT name FROM system.databases)
+"""
+
 # system.replicas is read once, because each read visits every replicated table.
 # The log pointer is 0 until a new replica has created all tables, so it is read before them.
-# A replica is active in a database while it follows its changes. Only Keeper knows that.
 # User queries only: excludes ours, those of the exporter, and those between servers.
 PROBE = f"""
 WITH (SELECT (countIf(is_session_expired), groupArrayIf(database, log_ptr = 0))
@@ -52,11 +58,9 @@ SELECT
                 AND NOT ({FOR_BROKEN_TABLES}))))
         FROM system.databases WHERE name != '{LOCAL_DATABASE}') AS databases,
     of_databases AS database_replicas,
-    (SELECT groupArray(cluster) FROM system.clusters WHERE of_databases.1 = 0 AND is_active = 0
-        AND database_replica_name = getMacro('replica')
-        AND cluster IN (SELECT name FROM system.databases)) AS inactive,
+    (SELECT groupArray(cluster) FROM ({INACTIVE_DATABASES} AND of_databases.1 = 0)) AS inactive,
     (SELECT arraySort(groupArray(database)) FROM ({WITH_BROKEN_TABLES})) AS broken,
-    (SELECT (countIf(is_readonly), countIf(is_session_expired),
+    (SELECT (groupArrayIf(database, is_readonly), countIf(is_session_expired),
             maxIf(absolute_delay, NOT is_readonly))
         FROM system.replicas WHERE {NOT_SET_ASIDE}) AS tables,
     (SELECT (sum(tasks), sum(late), sum(failing), sum(overdue)) FROM ({QUEUES})) AS queue,

@@ -61,7 +61,8 @@ class SqlDatabases:
         replicated, local = row["databases"]
         mine = dict(replicated)
         expired_databases, incomplete = row["database_replicas"]
-        readonly_tables, expired_tables, delay_s = row["tables"]
+        readonly_in, expired_tables, delay_s = row["tables"]
+        stopped = set(row["inactive"]) - set(incomplete)
         queue, late_parts, failing_parts, overdue_parts = row["queue"]
         user_queries, sub_queries, oldest_s, warm_ups = row["queries"]
         return Probe(
@@ -69,8 +70,9 @@ class SqlDatabases:
             databases=tuple(sorted(mine.items())),
             local_databases=tuple(local),
             incomplete_databases=tuple(sorted({*incomplete, *row["inactive"]})),
+            stopped_databases=tuple(sorted(stopped)),
             broken_tables_in=tuple(row["broken"]),
-            readonly_tables=readonly_tables,
+            readonly_tables=sum(database not in stopped for database in readonly_in),
             delay=timedelta(seconds=delay_s),
             queue=max(queue - row["merges"], 0),
             late_parts=late_parts,
