@@ -13,6 +13,7 @@ from typing import Any
 import httpx
 import structlog
 
+from clickhouse_byoc.common.lines import stream_lines
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.object_cache.object_store import Change, ObjectStore
 
@@ -206,7 +207,7 @@ class Informer:
             self.heard_at_s = self.seconds()
             try:
                 # `stop` may have found no stream to hang up.
-                yield iter(()) if self.stopping.is_set() else response.iter_lines()
+                yield iter(()) if self.stopping.is_set() else stream_lines(response.iter_text())
             finally:
                 self.stream = None
 

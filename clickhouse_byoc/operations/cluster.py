@@ -16,6 +16,7 @@ from urllib.parse import quote
 import httpx
 
 from clickhouse_byoc.common.kubeconfig.lightkube_clients import lightkube_client
+from clickhouse_byoc.common.lines import stream_lines
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.names import GROUP, VERSION
 from clickhouse_byoc.errors import (
@@ -235,7 +236,7 @@ class Cluster:
             if response.is_error:
                 response.read()
             response.raise_for_status()
-            yield from response.iter_lines()
+            yield from stream_lines(response.iter_text())
 
     def http(self) -> httpx.Client:
         """A client for other requests to the API server, with the same identity."""

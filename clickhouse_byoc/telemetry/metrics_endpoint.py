@@ -21,6 +21,7 @@ import structlog
 from prometheus_client import CONTENT_TYPE_LATEST, CollectorRegistry, Counter
 
 from clickhouse_byoc.common.health_server import serve
+from clickhouse_byoc.common.lines import stream_lines
 from clickhouse_byoc.common.logs import configure_logs
 from clickhouse_byoc.common.prometheus import MetricsError, Prometheus
 from clickhouse_byoc.contract.ports import METRICS_ENDPOINT_PORT
@@ -79,7 +80,7 @@ class Page:
             with self.prometheus.client.stream("GET", url, params=asked) as reply:
                 if reply.is_error:
                     raise MetricsError(f"{url} returned {reply.status_code}")
-                yield from reply.iter_lines()
+                yield from stream_lines(reply.iter_text())
         except httpx.HTTPError as error:
             raise MetricsError(f"{url} does not respond: {error!r}") from error
 

@@ -7,6 +7,8 @@ import re
 from collections.abc import Callable, Iterable
 from functools import lru_cache
 
+from clickhouse_byoc.common.lines import split_lines
+
 SAMPLE = re.compile(r"^([A-Za-z_:][\w:]*)\{(.*)\} (\S+)(?: \d+)?$")
 LABEL = re.compile(r'([A-Za-z_]\w*)="((?:[^"\\]|\\.)*)"')
 OURS = frozenset(
@@ -61,7 +63,7 @@ class ServiceSamples:
 
     def add_from(self, text: str, prefix_of: PrefixOf) -> None:
         """`text` comes from the cluster's Prometheus."""
-        self.add_each(text.splitlines(), prefix_of)
+        self.add_each(split_lines(text), prefix_of)
 
     def add_each(self, lines: Iterable[str], prefix_of: PrefixOf) -> None:
         translated = lru_cache(MAX_CACHED_LABEL_SETS)(public_labels)

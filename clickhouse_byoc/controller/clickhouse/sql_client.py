@@ -9,6 +9,7 @@ from typing import Any, Protocol
 from urllib.parse import urlencode
 
 from clickhouse_byoc.common.cluster_error import ClusterError
+from clickhouse_byoc.common.lines import split_lines
 from clickhouse_byoc.contract.ports import HTTP_PORT
 from clickhouse_byoc.controller.cluster import Login
 
@@ -56,7 +57,7 @@ class HttpSql:
             "default_format": "JSONEachRow",
         }
         text = self.send(login, address, statement, plain, self.query_timeout)
-        return [json.loads(line) for line in text.splitlines() if line]
+        return [json.loads(line) for line in split_lines(text) if line]
 
     def run(
         self,

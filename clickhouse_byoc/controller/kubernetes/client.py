@@ -17,6 +17,7 @@ from lightkube.types import CascadeType, PatchType
 from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.common.kubeconfig.lightkube_clients import access_of
 from clickhouse_byoc.common.kubeconfig.transport import http_client
+from clickhouse_byoc.common.lines import split_lines
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.names import GROUP, MANAGER, VERSION
 from clickhouse_byoc.controller.kubernetes.indexes import terms_of
@@ -136,7 +137,7 @@ class KubeClient:
             connection_for(self.client) as http,
         ):
             answer = http.get(f"{url_of('Pod', namespace)}/{pod}/log", params=params)
-            return answer.raise_for_status().text.splitlines()
+            return split_lines(answer.raise_for_status().text)
 
     def refresh_cache(self, kind: str, namespace: str, labels: Mapping[str, str]) -> bool:
         """Ensure that later reads of these are no older than this call; False if there is no

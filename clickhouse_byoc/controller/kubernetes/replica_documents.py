@@ -4,6 +4,7 @@ import json
 from collections.abc import Iterable, Mapping
 from datetime import datetime, timedelta
 
+from clickhouse_byoc.common.lines import split_lines
 from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.contract.names import (
     ABANDONED,
@@ -261,5 +262,5 @@ def container_trouble(status: ReadOnlyDocument) -> tuple[Trouble | None, str]:
 
 def last_message_line(ended: ReadOnlyDocument) -> str:
     """Returns the last line of the termination message of a container."""
-    lines = str(ended.get("message") or "").strip().splitlines()
+    lines = split_lines(str(ended.get("message") or "").strip())
     return lines[-1] if lines else ""

@@ -10,6 +10,7 @@ from urllib.parse import urlencode
 
 import httpx
 
+from clickhouse_byoc.common.lines import split_lines
 from clickhouse_byoc.errors import UnreachableError
 from clickhouse_byoc.operations.sql.console import check
 from clickhouse_byoc.operations.sql.target import Target
@@ -32,7 +33,7 @@ def read_rows(
         f"{target.base}?{urlencode(given)}", headers=target.headers(), content=statement.encode()
     )
     check(answer)
-    return [json.loads(line) for line in answer.text.splitlines()]
+    return [json.loads(line) for line in split_lines(answer.text)]
 
 
 def escaped(text: str) -> str:

@@ -11,6 +11,7 @@ from dataclasses import dataclass, field
 from functools import partial
 from itertools import count
 
+from clickhouse_byoc.common.lines import split_lines
 from clickhouse_byoc.contract.service_status import State
 from clickhouse_byoc.errors import OperationError
 from clickhouse_byoc.operations.services.changes import Memory
@@ -84,7 +85,7 @@ def observe_resize(scratch: Scratch) -> Resize:
         wanted=wanted,
         load=load,
         reached=Size(replicas=len(memory), memory_gib=min(memory, default=0)),
-        rows={int(a): int(b) for a, b in map(str.split, rows.require().splitlines())},
+        rows={int(a): int(b) for a, b in map(str.split, split_lines(rows.require()))},
     )
 
 

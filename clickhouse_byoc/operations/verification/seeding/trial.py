@@ -11,6 +11,7 @@ from dataclasses import dataclass, field
 from datetime import timedelta
 from itertools import cycle
 
+from clickhouse_byoc.common.lines import split_lines
 from clickhouse_byoc.errors import OperationError
 from clickhouse_byoc.operations.verification.polling import Poller
 from clickhouse_byoc.operations.verification.seeding import cases as known
@@ -198,7 +199,7 @@ class Trial:
             f"SELECT name, remote_path FROM (SELECT {uuid} AS id, remote_path {OBJECTS}) AS files"
             " JOIN system.tables ON id = toString(uuid)"
         )
-        rows = (line.rpartition("\t") for line in self.ask(rid, query).splitlines())
+        rows = (line.rpartition("\t") for line in split_lines(self.ask(rid, query)))
         sharing = {name for name, _, key in rows if key in self.old_objects}
         if copied := [name for name in self.shared if name not in sharing]:
             raise BreachError(
@@ -239,11 +240,11 @@ class Trial:
             for name in tables
         )
         answer = self.ask(rid, f"SELECT * FROM ({each}) SETTINGS enable_filesystem_cache = 0")
-        return dict(line.partition("\t")[::2] for line in answer.splitlines())
+        return dict(line.partition("\t")[::2] for line in split_lines(answer))
 
     def existing(self, rid: str, tables: Sequence[str]) -> list[str]:
         found = self.ask(rid, f"SELECT name FROM system.tables WHERE {among('name', tables)}")
-        return [name for name in tables if name in found.splitlines()]
+        return [name for name in tables if name in split_lines(found)]
 
     def run(self, rid: str, table: str, statements: Iterable[str]) -> None:
         """Merges are stopped and started on each old replica, since any may be the source."""
