@@ -131,7 +131,7 @@ def discover(replica: Replica, draft: Pipe) -> Discovery:
             add_collection(replica, draft, values, afterwards)
             messages = read_messages(replica, draft, source, afterwards)
             functions = samples.messages_functions(source, messages)
-            options |= connection.registry_setting(source, credentials)
+            options |= connection.registry_query_settings(source, credentials)
         else:
             raise InvalidRequestError("A PostgreSQL pipe takes its columns from the source tables.")
         types: dict[str, str] = {}

@@ -10,6 +10,7 @@ from clickhouse_byoc.contract.pipes.model import Pipe
 from clickhouse_byoc.contract.pipes.sources import KafkaSource
 from clickhouse_byoc.errors import InvalidRequestError
 from clickhouse_byoc.operations.pipes.discovery import Replica
+from clickhouse_byoc.operations.pipes.rules import check_sql_fields
 from clickhouse_byoc.warehouses.pipes import connection, samples
 from clickhouse_byoc.warehouses.pipes.failures import BAD_VALUE
 from clickhouse_byoc.warehouses.pipes.fields import KAFKA_FIELDS, PROBLEM, Layout, Settings, by_name
@@ -34,6 +35,7 @@ def retry_messages(replica: Replica, pipe: Pipe) -> Retried:
     """A page leaves the error table after its insert. If it is interrupted between the two, the
     next call sends the same page, which the table's deduplication drops."""
     assert isinstance(pipe.source, KafkaSource)
+    check_sql_fields(pipe)
     names, layout = (
         Names(pipe),
         Layout(pipe=pipe, table=by_name(replica.rows(samples.columns_query(pipe)))),
@@ -45,7 +47,7 @@ def retry_messages(replica: Replica, pipe: Pipe) -> Retried:
         )
     settings = {
         **layout.settings,
-        **connection.registry_setting(pipe.source, replica.credentials),
+        **connection.registry_query_settings(pipe.source, replica.credentials),
         **LIMITS,
     }
     own, columns = (

@@ -14,6 +14,7 @@ from clickhouse_byoc.operations.clouds import cloud_named
 from clickhouse_byoc.operations.cluster import Cluster
 from clickhouse_byoc.operations.destinations import check_sources
 from clickhouse_byoc.operations.facts import find_facts
+from clickhouse_byoc.warehouses.pipes.sql_fields import invalid_fields
 
 CREDENTIALS_IN_URL = re.compile(r"(?i)://[^/]*@|[?&]((X-(Amz|Goog)-)?Signature|sig)=")
 CONNECTION_STRING = re.compile(r"\s*(https?://\S+[?&]sig=|(?!http)\w+=)")
@@ -33,10 +34,20 @@ def check_urls(spec: ReadOnlyDocument) -> None:
 
 
 def check_new(pipe: Pipe, service: ReadOnlyDocument) -> None:
+    check_sql_fields(pipe)
     if outline_from(service).read_only:
         raise InvalidRequestError(
             f"Service {pipe.service} is read-only, so it cannot load rows.",
             "Choose a service of the warehouse that may write.",
+        )
+
+
+def check_sql_fields(pipe: Pipe, before: Pipe | None = None) -> None:
+    """Fields that were invalid before are accepted, so that such a pipe can still be stopped."""
+    if invalid := set(invalid_fields(pipe)).difference(invalid_fields(before) if before else ()):
+        raise InvalidRequestError(
+            f"The table's definition is not valid: {min(invalid)}.",
+            "For more than plain types and expressions, create the table with SQL first.",
         )
 
 
@@ -71,6 +82,7 @@ def check_can_assume_roles(cluster: Cluster) -> None:
 
 def check_change(before: Pipe | None, after: Pipe) -> None:
     """`before` is None for a new pipe."""
+    check_sql_fields(after, before)
     columns = [each.name for each in after.destination.columns]
     for source, column in after.field_mappings:
         if column not in columns:

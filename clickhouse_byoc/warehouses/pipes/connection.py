@@ -98,6 +98,14 @@ def registry_setting(source: KafkaSource, credentials: Mapping[str, str]) -> dic
     return {"format_avro_schema_registry_url": url} if url else {}
 
 
+def registry_query_settings(
+    source: KafkaSource, credentials: Mapping[str, str]
+) -> dict[str, str | int]:
+    """Servers before 26.7.7 and 26.8.3 would log the password among the query's settings."""
+    setting = registry_setting(source, credentials)
+    return {**setting, "log_query_settings": 0} if setting else {}
+
+
 def create_collection(name: str, values: Mapping[str, str]) -> str:
     """A query cannot send the credentials to another address. A listing has its own format."""
     pairs = (

@@ -9,6 +9,7 @@ from clickhouse_byoc.contract.model import Service, Warehouse
 from clickhouse_byoc.contract.pipes.model import Pipe
 from clickhouse_byoc.contract.pipes.status import MAX_MESSAGE_CHARS, PipePhase, PipeStatus
 from clickhouse_byoc.warehouses.pipes.reading import Problem, Reading
+from clickhouse_byoc.warehouses.pipes.sql_fields import invalid_fields
 
 FIGURES_INTERVAL = timedelta(seconds=15)
 """Minimum time between status writes that change only figures."""
@@ -91,6 +92,8 @@ def find_obstacle(
         return Problem(reason="NoService", message=f"there is no service {name}")
     if service.read_only:
         return Problem(reason="ReadOnlyService", message=f"service {name} cannot write")
+    if invalid := next(invalid_fields(pipe), ""):
+        return Problem(reason="InvalidDefinition", message=invalid)
     if missing := [key for key in pipe.source.credentials if key not in credentials]:
         secret = pipe.credentials_secret or "in spec.credentialsSecret"
         return Problem(

@@ -11,7 +11,7 @@ from clickhouse_byoc.contract.pipes.model import Pipe
 from clickhouse_byoc.contract.pipes.sources import KafkaSource
 from clickhouse_byoc.contract.pipes.status import IGNORED_NOTE, MAX_MESSAGE_CHARS
 from clickhouse_byoc.warehouses.pipes import samples
-from clickhouse_byoc.warehouses.pipes.connection import kafka_connection, registry_setting
+from clickhouse_byoc.warehouses.pipes.connection import kafka_connection, registry_query_settings
 from clickhouse_byoc.warehouses.pipes.fields import Layout
 from clickhouse_byoc.warehouses.pipes.tables import LISTENER, Names, assignments
 from clickhouse_byoc.warehouses.server.statements import identifier
@@ -78,5 +78,5 @@ def listen_query(pipe: Pipe, source: KafkaSource) -> str:
 
 def schema_query(source: KafkaSource, credentials: Mapping[str, str], start: str) -> str:
     """Returns the fields of the Avro messages that have this start, in hexadecimal."""
-    settings = assignments(registry_setting(source, credentials))
+    settings = assignments(registry_query_settings(source, credentials))
     return f"DESCRIBE TABLE format(AvroConfluent, unhex('{start}')) SETTINGS {settings}"
