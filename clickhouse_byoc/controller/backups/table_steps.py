@@ -67,6 +67,7 @@ class TableSteps:
             self.run(plan.create_database(request.new_database))
         settings = SqlBackups(self.sql).creation_settings(self.login, self.peer)
         for table, draft in plan.drafts_of(state).items():
+            self.run(plan.hide_rows(request.new_database, draft))
             statement = plan.create_draft(found[table], request.new_database, draft)
             try:
                 self.sql.run(self.login, self.peer.address, statement, settings)
@@ -156,6 +157,7 @@ class TableSteps:
         refuse_taken_names(state, list(left), existing, restored=done)
         for table, draft in left.items():
             self.run(rename_table(request.new_database, draft, request.new_name(table)[1]))
+        self.drop_policies(state)
         return state.at(Step.VIEWS) if state.views else self.finish(state)
 
     def restore_views(self, state: TableRestore) -> TableRestore:
@@ -189,6 +191,7 @@ class TableSteps:
     def clean_up(self, state: TableRestore) -> TableRestore:
         self.run(cancel(plan.operation_id(state)))
         self.drop_drafts(state)
+        self.drop_policies(state)
         return state.at(Step.FAILED, state.message)
 
     def drop_drafts(self, state: TableRestore, keep: Iterable[str] = ()) -> None:
@@ -198,6 +201,10 @@ class TableSteps:
             for name in sorted(self.existing_names(state) - set(keep)):
                 if name.startswith(prefix):
                     self.run(drop_table(database, name))
+
+    def drop_policies(self, state: TableRestore) -> None:
+        for row in self.rows(plan.draft_policies(state.request)):
+            self.run(plan.drop_policy(**row))
 
     def rows(self, statement: str) -> list[Row]:
         return self.sql.rows(self.login, self.peer.address, statement)

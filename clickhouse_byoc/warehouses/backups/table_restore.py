@@ -116,6 +116,21 @@ def create_draft(original: Definition, database: str, draft: str) -> str:
     return create_rewritten(Definition(database=database, table=draft, text=shared))
 
 
+def hide_rows(database: str, draft: str) -> str:
+    """The row policies of the table do not cover its draft, but grants on the database do."""
+    policy = f"{identifier(draft)} ON {table_in(database, draft)}"
+    return f"CREATE ROW POLICY IF NOT EXISTS {policy} USING 0 AS RESTRICTIVE TO ALL"
+
+
+def draft_policies(request: TableRequest) -> str:
+    where = f"startsWith(short_name, {literal(request_prefix(request))})"
+    return f"SELECT short_name, database, table FROM system.row_policies WHERE {where}"  # noqa: S608 - quoted
+
+
+def drop_policy(short_name: str, database: str, table: str) -> str:
+    return f"DROP ROW POLICY IF EXISTS {identifier(short_name)} ON {table_in(database, table)}"
+
+
 def set_merges(database: str, draft: str, *, stopped: bool) -> str:
     """Without merges, the parts can be compared with those of the backup. It acts on one replica,
     and outlasts a RENAME."""

@@ -107,7 +107,18 @@ def test_no_table_is_changed_even_if_it_appears_meanwhile(shop):
     server.query("CREATE TABLE late (n UInt64) ORDER BY n")
     assert "already has default.late" in go_on(shop).message
     assert server.query("SELECT count() FROM late") == "0"
+    assert "_byoc_" not in server.query("SHOW ROW POLICIES")
     assert tables(shop) == {"orders", "totals", "counting", "late"}
+
+
+def test_nobody_reads_the_rows_of_a_draft(shop):
+    ask(shop, Selection(table="orders", new_name="again").request("base").as_text())
+    go_on(shop, lambda state: state.step is Step.RENAMING)
+    [draft] = [name for name in tables(shop) if name.startswith("_byoc_")]
+    assert [each.query(f"SELECT count() FROM {draft}") for each in shop.source] == ["0", "0"]
+    assert go_on(shop).step is Step.DONE
+    assert shop.source[0].query("SELECT count() FROM again") == "3000"
+    assert "_byoc_" not in shop.source[0].query("SHOW ROW POLICIES")
 
 
 def test_merges_run_on_the_replica_that_copied_also_if_another_one_renames(shop):
