@@ -12,6 +12,11 @@ CASES = {
     "a header": {"error": f"X-ClickHouse-Key: {SECRET}"},
     "a bearer": {"error": f"Authorization: Bearer {SECRET}"},
     "a url": {"error": f"GET /?user=u&password={SECRET}"},
+    "a dictionary": {"error": f"SOURCE(MYSQL(USER 'u' PASSWORD '{SECRET}'))"},
+    "an access key": {"error": f"secret_access_key = '{SECRET}'"},
+    "a setting": {"error": f"kafka_sasl_password = '{SECRET}'"},
+    "several words": {"error": f"`password` = 'it''s a, {SECRET}'"},
+    "a login in a url": {"error": f"https://user:a@{SECRET}@host:8081/"},
     "a list": {"args": ["--token", f"token={SECRET}"]},
     "a trace": {"exception": f"Traceback ...\n  password='{SECRET}'\n"},
 }
@@ -25,5 +30,10 @@ def test_secrets_are_taken_out(event: dict[str, object]) -> None:
 
 
 def test_the_rest_stays() -> None:
-    event = {"object": "clickhouse/main", "reason": "Synced", "replicas": ["k3x9q2"]}
+    event = {
+        "object": "clickhouse/main",
+        "url": "http://host:8123/a@b",
+        "reason": "Synced",
+        "replicas": ["k3x9q2"],
+    }
     assert redact_event(None, "info", dict(event)) == event

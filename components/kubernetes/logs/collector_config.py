@@ -8,7 +8,7 @@ from typing import Any
 
 import yaml
 
-from clickhouse_byoc.common.redaction import HIDDEN, RE2_SECRET_TEXT
+from clickhouse_byoc.common.redaction import HIDDEN, SECRET_TEXTS
 from clickhouse_byoc.components.kubernetes.containers import LISTEN_ADDRESS
 from clickhouse_byoc.components.kubernetes.logs.args import LogsArgs
 from clickhouse_byoc.components.kubernetes.names import WITH_PODS, LogScope, Namespace
@@ -128,11 +128,13 @@ def log_files(scope: LogScope) -> dict[str, Any]:
 
 def without_secrets() -> dict[str, Any]:
     """The collector expands variables in its configuration, and `$$` is a single `$`."""
-    pattern, replacement = quote(RE2_SECRET_TEXT), quote(f"${{lead}}{HIDDEN}")
-    statement = f"replace_pattern(log.body, {pattern}, {replacement})"
+    replacement = quote(f"${{lead}}{HIDDEN}${{tail}}")
+    statements = (
+        f"replace_pattern(log.body, {quote(each.pattern)}, {replacement})" for each in SECRET_TEXTS
+    )
     return {
         "error_mode": "ignore",
-        "log_statements": [statement.replace("$", "$$")],
+        "log_statements": [each.replace("$", "$$") for each in statements],
     }
 
 

@@ -6,7 +6,7 @@ from functools import cache
 import pytest
 import yaml
 
-from clickhouse_byoc.common.redaction import RE2_SECRET_TEXT, SECRET_TEXT
+from clickhouse_byoc.common.redaction import SECRET_TEXTS
 from clickhouse_byoc.components.kubernetes.logs import Logs, LogsArgs
 from clickhouse_byoc.components.kubernetes.logs.collector_config import collector_config
 from clickhouse_byoc.components.kubernetes.names import LogScope
@@ -114,9 +114,6 @@ def test_the_layer_follows_the_policies() -> None:
     assert not violations
 
 
-def test_agents_hide_the_same_secrets_as_our_programs() -> None:
-    compact = re.compile(RE2_SECRET_TEXT)
-    for text in ("password: 'x'", "IDENTIFIED BY 'abc'", "Bearer abc", "TOKEN=abc", "no secret"):
-        assert [m.groups() for m in compact.finditer(text)] == [
-            m.groups() for m in SECRET_TEXT.finditer(text)
-        ]
+def test_the_patterns_of_secrets_have_no_syntax_that_the_agents_lack() -> None:
+    for each in SECRET_TEXTS:
+        assert not re.search(r"\(\?(?!i\)|:|P<)|[*+]\+", each.pattern)
