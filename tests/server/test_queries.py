@@ -15,7 +15,7 @@ import pytest
 import uvicorn
 
 from clickhouse_byoc.contract.objects import service_from
-from clickhouse_byoc.operations.sql.console import Console, ConsoleRole
+from clickhouse_byoc.operations.sql.console import KEEPER_REVOKE, Console, ConsoleRole
 from clickhouse_byoc.operations.sql.target import Target
 from clickhouse_byoc.server.api import queries
 from clickhouse_byoc.server.api.query_exchange import QueryResponse
@@ -59,6 +59,8 @@ def handler_of(upstream: Upstream) -> type[BaseHTTPRequestHandler]:
                 upstream.seen.append(text)
             else:
                 text = self.rows()
+            if text == "SHOW GRANTS":
+                return self.reply(200, KEEPER_REVOKE)
             if "KILL" in text:
                 upstream.killed.set()
             elif text != "SELECT 1":

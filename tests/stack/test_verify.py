@@ -91,8 +91,9 @@ def unchanged(stack: Checkout) -> Iterator[None]:
 def test_a_run_passes_what_a_local_cloud_can_show(stack: Checkout, unchanged: None, tmp_path: Path):
     file, began = tmp_path / "report.json", datetime.now(UTC).replace(microsecond=0)
     lines = stack.byoc("verify", "--yes", "--report", str(file)).ok().out.splitlines()
+    not_shown = NOT_SHOWN | {"keeper-secrets" for line in lines if "no system.zookeeper" in line}
     assert [(line[:11].strip(), line[11:].split()[0]) for line in lines] == [
-        ("not checked" if check.name in NOT_SHOWN else "ok", check.name) for check in CHECKS
+        ("not checked" if check.name in not_shown else "ok", check.name) for check in CHECKS
     ]
     [(pair, result)] = read_results(Cluster(stack.kube())).items()
     assert pair.source == pair.target

@@ -39,6 +39,9 @@ GRANTS = {
     ConsoleRole.READ_ONLY: "SELECT, SHOW, dictGet ON *.* TO {user}",
     ConsoleRole.ADMIN: "CURRENT GRANTS ON *.* TO {user} WITH GRANT OPTION",
 }
+KEEPER_TABLES = ("zookeeper", "zookeeper_log")
+"""These show the secrets in definitions, which SHOW CREATE hides, and the hashes of passwords."""
+KEEPER_REVOKE = "REVOKE SELECT ON system.zookeeper*"
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -62,12 +65,14 @@ class Console:
         return client
 
     def is_known(self, client: httpx.Client) -> bool:
+        """A reader that an earlier release has created lacks the REVOKE, and is replaced."""
+        is_reader = self.target.user == ConsoleRole.READ_ONLY
         unlogged = replace(self.target, base=f"{self.target.base}?log_queries=0")
-        answer = post(client, unlogged, "SELECT 1")
+        answer = post(client, unlogged, "SHOW GRANTS" if is_reader else "SELECT 1")
         if answer.headers.get(EXCEPTION_CODE) == AUTHENTICATION_FAILED:
             return False
         check(answer)
-        return True
+        return not is_reader or KEEPER_REVOKE in answer.text
 
 
 def find_console(cluster: Cluster, view: ServiceView, role: ConsoleRole) -> Console:
@@ -93,6 +98,16 @@ def statements(role: ConsoleRole, password: str) -> list[str]:
         f"CREATE USER OR REPLACE {user} IDENTIFIED WITH sha256_hash BY {literal(hashed)}"
         f" HOST IP {hosts} SETTINGS {SETTINGS[role]}",
         "GRANT " + GRANTS[role].format(user=user),
+        *(hide_keeper(user) if role is ConsoleRole.READ_ONLY else ()),
+    ]
+
+
+def hide_keeper(user: str) -> list[str]:
+    """With `systemTables: everyone`, the server ignores the REVOKE, but not the row policy."""
+    tables = ", ".join(f"system.{each}" for each in KEEPER_TABLES)
+    return [
+        f"CREATE ROW POLICY OR REPLACE {user} ON {tables} USING 0 AS RESTRICTIVE TO {user}",
+        f"{KEEPER_REVOKE} FROM {user}",
     ]
 
 

@@ -11,6 +11,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 import pytest
 
 from clickhouse_byoc.local.clickhouse.engine import Engine
+from clickhouse_byoc.operations.sql import console
 from clickhouse_byoc.warehouses.backups.limits import BackupLimits
 from tests.local.clickhouse.processes import QueryError, Server
 from tests.local.clickhouse.two_warehouses import TwoWarehouses, operator, s3_client, two_warehouses
@@ -41,6 +42,16 @@ def test_an_empty_table_is_restored(pair: TwoWarehouses) -> None:
     assert (restored["reason"], restored["differing"]) == ("FiguresEqual", [])
     assert target.query("SELECT count() FROM visits") == "1"
     assert target.query("SELECT count() FROM empty_one") == "0"
+
+
+def test_the_reader_of_the_console_is_restored_with_its_limits(pair: TwoWarehouses) -> None:
+    role, target = console.ConsoleRole.READ_ONLY, pair.target[0]
+    for statement in console.statements(role, "p"):
+        operator(pair.source[0], statement)
+    run(pair.source[0], "CREATE TABLE visits (n UInt64) ORDER BY n")
+    restore_of(pair, "reader")
+    assert console.KEEPER_REVOKE in target.query(f"SHOW GRANTS FOR {role}")
+    assert role in target.query("SHOW ROW POLICIES ON system.zookeeper")
 
 
 def test_no_part_is_merged_before_it_is_compared(pair: TwoWarehouses) -> None:

@@ -103,6 +103,7 @@ GOOD = {
     "dns": {"a": REFUSED, "b": DROPPED},
     "pod-identity": Identity(cloud=AWS, pod=server(AWS.identity_variable), write=DONE),
     "object-storage": StorageResult(written="same", read=("same", "same"), local_parts=0),
+    "keeper-secrets": Answer(code=497, text="Not enough privileges"),
     "sql-isolation": Attempts(
         lifting=Answer(code=452, text=""), listings=(DENIED, Answer(code=497, text=""))
     ),
@@ -164,6 +165,8 @@ FAULTS = {
         Signatures(has_identity=False, reading=DONE),
         "succeeded",
     ),
+    "a reader sees Keeper": (*but("keeper-secrets", code=0, text="access"), "can read"),
+    "Keeper is down": (*but("keeper-secrets", code=999), "not because"),
     "SQL lists the bucket": (*but("sql-isolation", listings=(DENIED, DONE)), "listed"),
     "the setting is free": (*but("sql-isolation", lifting=DONE), "can turn on"),
     "an old server": (*but("sql-isolation", lifting=Answer(code=115, text="")), "26.7"),
