@@ -113,7 +113,7 @@ class TableChecks:
         self.cluster.report(service, {"reattaching": detached})
         self.cluster.announce(service, "DatabaseStopped", describe_stopped(database), warning=True)
         statement = f"DETACH DATABASE {identifier(database.name)} SYNC"
-        self.sql.run(login, running[database.rid], statement, DESPITE_VIEWS | FROM_SYSTEM)
+        self.sql.run(login, running[database.rid], statement, {**DESPITE_VIEWS, **FROM_SYSTEM})
         self.attach(login, service, detached, running)
 
     def attach(

@@ -8,7 +8,6 @@ from dataclasses import dataclass, replace
 from datetime import timedelta
 from typing import Protocol
 
-from clickhouse_byoc.common.lines import split_lines
 from clickhouse_byoc.contract.ports import METRICS_PORT
 from clickhouse_byoc.controller.keeper_recovery.keeper_client import KeeperError, keeper_session
 from clickhouse_byoc.warehouses.keeper.members import KeeperReport, KeeperRole
@@ -46,7 +45,7 @@ class HttpKeeperReports:
 
 def parse_metrics(text: str) -> dict[str, float]:
     """Returns the Keeper metrics, by name without the prefix."""
-    rows = (line.split() for line in split_lines(text) if line.startswith(PREFIX))
+    rows = (line.split() for line in text.splitlines() if line.startswith(PREFIX))
     return {row[0].removeprefix(PREFIX): float(row[1]) for row in rows if len(row) >= 2}
 
 
@@ -78,7 +77,7 @@ def with_voters(report: KeeperReport, address: str) -> KeeperReport:
 
 def parse_voters(data: bytes) -> frozenset[int]:
     """Refuses unknown lines, because a skipped member would be taken for a removed one."""
-    matches = [VOTER.match(line) for line in split_lines(data)]
+    matches = [VOTER.match(line) for line in data.splitlines()]
     if not matches or not all(matches):
         raise KeeperError(f"{MEMBERS_NODE} is missing, or is not a list of voting members")
     return frozenset(int(match[1]) for match in matches if match)
