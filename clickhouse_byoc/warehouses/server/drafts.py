@@ -2,7 +2,7 @@
 
 from datetime import timedelta
 
-from clickhouse_byoc.sql.steps import NEW_TABLE_PREFIX
+from clickhouse_byoc.sql.drafts import NEW_TABLE_PREFIX
 from clickhouse_byoc.warehouses.server.inventory import qualified_name
 
 ABANDONED_AFTER = timedelta(minutes=15)
