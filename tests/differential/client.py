@@ -6,12 +6,13 @@ from collections import Counter
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field
 
-from tests.differential.comparison import Ask, differences, read_schema
+from tests.differential.comparison import Ask, differences, read_schema, read_snapshot
 from tests.differential.connection import Answer
 from tests.differential.plain_server import for_one_server
 from tests.differential.refusals import HOLDER, find_refusal, rewrite
 from tests.differential.script import Address, Statement
 from tests.differential.table_statements import NO_WAIT
+from tests.differential.warehouse import comes_true
 
 SCHEMA_STATEMENTS = ("CREATE", "DROP", "RENAME", "EXCHANGE", "ALTER TABLE", "ATTACH", "DETACH")
 
@@ -32,6 +33,8 @@ class Client:
     warehouse: Ask
     plain: Ask
     serving: Callable[[], Mapping[str, Ask]]
+    patience_s: float = 0
+    """How long replicas may take to catch up with earlier statements."""
     found: list[Difference] = field(default_factory=list)
     counts: Counter[str] = field(default_factory=Counter)
     ended: bool = False
@@ -46,6 +49,8 @@ class Client:
             self.ended = not statement.sql.startswith("SELECT")
         elif holds_at_once(statement):
             self.compare_schemas(place)
+        if answer.failed or expected.failed:
+            self.compare_after_failure(place)
 
     def ask_warehouse(self, place: int, statement: Statement) -> Answer:
         answer = self.warehouse(statement.sql)
@@ -78,6 +83,22 @@ class Client:
         ]
         if late:
             self.report(place, "not on all serving replicas when it returned", late)
+
+    def compare_after_failure(self, place: int) -> None:
+        """Covers all databases of this client. Those of the others are changing meanwhile."""
+        expected = read_snapshot(self.plain, self.name)
+
+        def differing() -> list[str]:
+            return [
+                f"{replica}: {line}"
+                for replica, ask in self.serving().items()
+                for line in differences(expected, read_snapshot(ask, self.name))
+            ]
+
+        is_equal = comes_true(lambda: not differing(), within_s=self.patience_s)
+        if not is_equal and (lines := differing()):
+            self.report(place, "the databases differ after a failure", lines)
+            self.ended = True
 
     def report(self, place: int, kind: str, details: Iterable[str]) -> None:
         """Only the first of each kind."""

@@ -95,6 +95,7 @@ class Run:
             warehouse=connection.ask,
             plain=replace(self.plain).ask,
             serving=self.serving,
+            patience_s=self.warehouse.patience_s / 2,
         )
 
     def serving(self, copy: str = "") -> dict[str, Ask]:

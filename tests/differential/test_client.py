@@ -73,6 +73,21 @@ def test_engines_are_compared_without_replication(plain: str, ours: str, equal: 
     assert (found == []) is equal
 
 
+def test_rows_are_compared_after_a_statement_that_fails_on_both_sides() -> None:
+    def with_rows(rows: str) -> Ask:
+        def ask(sql: str) -> Answer:
+            if sql.startswith("DELETE"):
+                return UNKNOWN
+            return Answer(text=rows) if "checksum" in sql else with_table("MergeTree")(sql)
+
+        return ask
+
+    ours = with_rows("1")
+    client = Client(name="c", warehouse=ours, plain=with_rows("2"), serving=lambda: {"a": ours})
+    client.send(0, Statement(address=Address.INSIDE, client="c", sql="DELETE FROM d.t WHERE 1"))
+    assert [each.details for each in client.found] == [("a: rows of d.t: 1; on one server: 2",)]
+
+
 def test_a_replica_that_does_not_answer_differs_even_from_nothing() -> None:
     assert differences({}, read_schema(lambda _: UNKNOWN, "c"))
 
