@@ -13,8 +13,9 @@ Snapshot = Mapping[str, str]
 """Facts by what they are about, such as `rows of shop.orders`."""
 
 OWN = "(startsWith(database, '{0}_') OR database = 'default' AND startsWith({1}, '{0}_'))"
+NOT_SYSTEM = "lower({}) NOT IN ('system', 'information_schema')"
 SCHEMA = """
-SELECT 'database ' || name, '' FROM system.databases WHERE startsWith(name, '{client}_')
+SELECT 'database ' || name, '' FROM system.databases WHERE {databases}
 UNION ALL
 SELECT 'table ' || database || '.' || name,
     concatWithSeparator(' | ', engine, partition_key, sorting_key, as_select, comment)
@@ -54,7 +55,11 @@ UNREADABLE = "unreadable"
 
 def read_schema(ask: Ask, client: str) -> dict[str, str]:
     own = {"tables": OWN.format(client, "name"), "parts": OWN.format(client, "table")}
-    facts = read_facts(ask, SCHEMA.format(client=client, **own))
+    return read_definitions(ask, SCHEMA.format(databases=f"startsWith(name, '{client}_')", **own))
+
+
+def read_definitions(ask: Ask, query: str) -> dict[str, str]:
+    facts = read_facts(ask, query)
     return {
         about: without_replication(fact) if about.startswith("table ") else fact
         for about, fact in facts.items()
@@ -63,13 +68,34 @@ def read_schema(ask: Ask, client: str) -> dict[str, str]:
 
 def read_snapshot(ask: Ask, client: str) -> Snapshot:
     schema = read_schema(ask, client)
-    tables = {
+    tables = engines_of(schema)
+    rows = {f"rows of {name}": read_rows(ask, name, engine) for name, engine in tables.items()}
+    return schema | rows | read_facts(ask, ACCESS.format(client=client))
+
+
+def read_all_databases(ask: Ask) -> Snapshot:
+    """Reads the ordinary tables with one query, because it runs after every statement."""
+    inside = NOT_SYSTEM.format("database")
+    query = SCHEMA.format(databases=NOT_SYSTEM.format("name"), tables=inside, parts=inside)
+    facts = read_definitions(ask, query)
+    tables = engines_of(facts)
+    queries = [
+        f"SELECT 'rows of {name}', * FROM ({ROWS.format(table=name, final='')})"
+        for name, engine in tables.items()
+        if engine == "MergeTree"
+    ]
+    rows = read_facts(ask, " UNION ALL ".join(queries)) if queries else {}
+    for name, engine in tables.items():
+        facts[f"rows of {name}"] = rows.get(f"rows of {name}") or read_rows(ask, name, engine)
+    return facts
+
+
+def engines_of(schema: Snapshot) -> dict[str, str]:
+    return {
         about.removeprefix("table "): fact.partition(" ")[0]
         for about, fact in schema.items()
         if about.startswith("table ")
     }
-    rows = {f"rows of {name}": read_rows(ask, name, engine) for name, engine in tables.items()}
-    return schema | rows | read_facts(ask, ACCESS.format(client=client))
 
 
 def read_facts(ask: Ask, query: str) -> dict[str, str]:

@@ -39,6 +39,7 @@ class Answer:
 class Connection:
     address: str
     password: str = field(repr=False)
+    user: str = "default"
     name: str = ""
     """Whom to ask for over TLS."""
     trusted: ssl.SSLContext | None = None
@@ -48,7 +49,7 @@ class Connection:
     opened: http.client.HTTPConnection | None = None
 
     def ask(self, sql: str) -> Answer:
-        login = b64encode(f"default:{self.password}".encode()).decode()
+        login = b64encode(f"{self.user}:{self.password}".encode()).decode()
         target = "/?" + urlencode({**SETTINGS, **self.parameters})
         try:
             connection = self.open()

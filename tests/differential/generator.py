@@ -21,6 +21,7 @@ from tests.differential import object_statements as objects
 from tests.differential import table_statements as tables
 from tests.differential.model import Habit, Model
 from tests.differential.script import (
+    STACK_ADDRESSES,
     Action,
     Address,
     Event,
@@ -101,7 +102,7 @@ def script_of(number: int, mode: str) -> list[Step]:
 def generate(number: int, mode: Mode) -> list[Step]:
     rounds = example(plans(mode), number)
     clients = []
-    for place, address in zip(range(mode.clients), itertools.cycle(Address)):
+    for place, address in zip(range(mode.clients), itertools.cycle(STACK_ADDRESSES)):
         strategy = clients_statements(f"s{number}_{place}", address, rounds, mode)
         clients.append(example(strategy, number * mode.clients + place))
     steps: list[Step] = []

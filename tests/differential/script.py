@@ -24,6 +24,15 @@ class Address(StrEnum):
     """One HTTP session through the ingress, with a new connection for each statement."""
     INSIDE = "inside"
     """One connection to the address inside the cluster, where nothing is translated."""
+    BRIEF = "brief"
+    """A session with a short `session_timeout`. Only `unhappy` has this and the following ones."""
+    NATIVE = "native"
+    """One native connection to the name for migrations."""
+    POOL = "pool"
+    """One HTTPS connection to each replica, used in turn."""
+
+
+STACK_ADDRESSES = (Address.INGRESS, Address.SESSION, Address.INSIDE)
 
 
 class Action(StrEnum):
@@ -42,6 +51,13 @@ class Action(StrEnum):
     """The collector deletes the garbage, and the replicas empty their caches."""
     COMPARE = "compare"
     """Every serving replica, once the services have settled."""
+    LAG = "lag"
+    """The replica of the sessions misses the next statement's rows, until the one after it has run
+    for this number of seconds. Only `unhappy` has this and the following actions."""
+    CANCEL = "cancel"
+    """The next statement, once it reads rows."""
+    RESET = "reset"
+    """Restores the initial databases, and closes all connections."""
 
 
 @dataclass(frozen=True, kw_only=True)

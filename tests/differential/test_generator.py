@@ -9,7 +9,7 @@ import pytest
 from tests.differential.client import Difference
 from tests.differential.generator import SUITE_SEED, script_of
 from tests.differential.report import format_report
-from tests.differential.script import Address, Statement, Step, format_script, parse_script
+from tests.differential.script import STACK_ADDRESSES, Statement, Step, format_script, parse_script
 
 SAME_ROUND = r"(?:(?!event: ).*\n)*?"
 KILL = r"(?:event: kill-controller.*\n)?"
@@ -46,7 +46,7 @@ def test_the_script_of_the_suite_has(steps: list[Step], pattern: str) -> None:
 
 def test_clients_use_all_addresses_and_only_their_own_objects(steps: list[Step]) -> None:
     statements = [step for step in steps if isinstance(step, Statement)]
-    assert {each.address for each in statements} == set(Address)
+    assert {each.address for each in statements} == set(STACK_ADDRESSES)
     for each in statements:
         assert set(re.findall(r"\bs\d+_\d+", each.sql)) == {each.client}, each
 
