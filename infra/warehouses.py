@@ -14,10 +14,11 @@ import pulumi_kubernetes as kubernetes
 from clickhouse_byoc.components.kubernetes.guarded_provider import forbid_replacement
 from clickhouse_byoc.contract.names import API_VERSION, NAMESPACE
 from clickhouse_byoc.contract.new_warehouse import new_warehouse_spec
+from clickhouse_byoc.contract.routing import initial_routing
 from clickhouse_byoc.contract.server_config import server_config_section
 from clickhouse_byoc.contract.storage import Garbage
 from clickhouse_byoc.infra.config.server_config import OwnServerConfig, as_requested
-from clickhouse_byoc.infra.config.warehouses import ServiceConfig, WarehouseConfig
+from clickhouse_byoc.infra.config.warehouses import Access, ServiceConfig, WarehouseConfig
 from clickhouse_byoc.infra.nesting import nested_name
 
 CREATE_TIMEOUT = "20m"
@@ -119,10 +120,12 @@ def warehouse_spec(warehouse: WarehouseConfig) -> dict[str, Any]:
 
 def service_spec(service: ServiceConfig, warehouse: WarehouseConfig) -> dict[str, Any]:
     tls = service.tls
+    routing = service.routing or initial_routing(read_only=service.access is Access.READ_ONLY)
     return {
         "warehouse": warehouse.name,
         "role": service.role.value,
         "access": service.access.value,
+        "routing": routing.value,
         "replicas": service.replicas,
         "memory": {
             "minGib": service.memory_gib,

@@ -15,6 +15,9 @@ class Table(StrEnum):
     REPLICAS = "replicas.map"
     """Serving replicas. `SERVICE` -> their number; `SERVICE/INDEX` -> the CRC-32 of a replica's
     name; `SERVICE/id/CRC` -> its address."""
+    SLOTS = "slots.map"
+    """`SERVICE/` and the suffix of the host name, if any -> addresses of replicas or HOLD, with
+    commas. Without a row, clients are spread."""
     CLIENTS = "clients.map"
     """Prefixes of the client addresses that a service allows."""
     MYSQL = "mysql.map"
@@ -65,6 +68,10 @@ class IngressFiles:
         return f"{self.config}/progress.lua"
 
     @property
+    def slot_chooser(self) -> str:
+        return f"{self.config}/slots.lua"
+
+    @property
     def progress_socket(self) -> str:
         return f"{self.run}/progress.sock"
 
@@ -102,6 +109,8 @@ TABLES_LOADED = "tables"
 """Key in STATE: exists once the proxy knows all services."""
 CERTIFICATE = "certificate"
 """Key in STATE: the certificate in use."""
+HOLD = "hold"
+"""Value in SLOTS: the clients of this slot wait."""
 MIGRATIONS, DIRECT = "-migrations", "-direct"
 """Suffixes of the first label of a host name. With the first, all clients get the same replica, and
 the native protocol is translated too. With the second, nothing is read or translated."""

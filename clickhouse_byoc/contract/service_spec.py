@@ -18,6 +18,7 @@ from clickhouse_byoc.contract.limits import (
     ZONE_SAFE_REPLICAS,
 )
 from clickhouse_byoc.contract.query_settings import QUERY_SCHEMA
+from clickhouse_byoc.contract.routing import Routing
 from clickhouse_byoc.contract.scaling import (
     MAX_SCHEDULE_RULES,
     REPLICA_COUNT,
@@ -314,6 +315,13 @@ class ServiceSpec:
             " endpoints.mysql."
         ),
     ] = False
+    routing: Annotated[
+        Routing,
+        Field(
+            "How the ingress chooses a replica: by client address, a single one for all clients, or"
+            " spread; spread if absent. A change replaces no replica."
+        ),
+    ] = Routing.SPREAD
     zone_safe_inserts: Annotated[
         bool,
         Field(

@@ -11,6 +11,7 @@ from clickhouse_byoc.contract.documents import UNKNOWN, ReadOnlyDocument
 from clickhouse_byoc.contract.limits import UNIT_GIB
 from clickhouse_byoc.contract.model import Requests
 from clickhouse_byoc.contract.recommendation import SizeRecommendation
+from clickhouse_byoc.contract.routing import Placement
 from clickhouse_byoc.contract.scaling_state import Memory
 from clickhouse_byoc.contract.schemas.fields import PRECISE_TIME, Field, list_map, stored
 from clickhouse_byoc.contract.schemas.parts import record, values_of
@@ -237,8 +238,12 @@ class ServiceReport(ObjectStatus):
 
 @dataclass(frozen=True, kw_only=True)
 class ServiceStatus(ServiceReport):
-    """The autoscaler and the write check own the further fields."""
+    """The autoscaler, the write check and the moves of clients own the further fields."""
 
+    placement: Annotated[Placement | None, Field("Which replicas get the clients.")] = None
+    idle_replicas: Annotated[
+        tuple[str, ...], Field("Replicas that the routing leaves idle under load.", maxItems=100)
+    ] = ()
     recommendation: Annotated[
         SizeRecommendation | None, Field("Autoscaling recommendation and its reason.")
     ] = None

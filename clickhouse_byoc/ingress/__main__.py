@@ -11,7 +11,7 @@ from prometheus_client import CollectorRegistry
 
 from clickhouse_byoc.common.health_server import serve
 from clickhouse_byoc.common.logs import configure_logs
-from clickhouse_byoc.contract.ingress import CERTIFICATE_FOLDER, IngressFiles
+from clickhouse_byoc.contract.ingress import CERTIFICATE_FOLDER, DEREGISTRATION_DELAY, IngressFiles
 from clickhouse_byoc.contract.names import NAMESPACE
 from clickhouse_byoc.contract.ports import INGRESS_METRICS_PORT
 from clickhouse_byoc.ingress.host_names import host_names_from
@@ -36,7 +36,9 @@ def main() -> None:
         certificates=Path(CERTIFICATE_FOLDER),
         metrics=Metrics(registry),
     )
-    for number in (signal.SIGTERM, signal.SIGINT):
+    # The proxy of a pod that is stopping still accepts clients, so it has to know of their moves.
+    signal.signal(signal.SIGTERM, lambda *_: signal.alarm(DEREGISTRATION_DELAY.seconds))
+    for number in (signal.SIGALRM, signal.SIGINT):
         signal.signal(number, lambda *_: updater.stopping.set())
     updater.services.start()
     serve(

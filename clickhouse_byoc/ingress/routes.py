@@ -5,13 +5,15 @@ from __future__ import annotations
 import ipaddress
 import zlib
 from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.contract.ingress import Table, host_name
 from clickhouse_byoc.contract.mysql import mysql_user
 from clickhouse_byoc.contract.names import SERVICE_LABEL, SERVING_LABEL, WAREHOUSE_LABEL
 from clickhouse_byoc.contract.outline import outline_from
+from clickhouse_byoc.contract.routing import Placement
+from clickhouse_byoc.contract.service_status import service_status_of
 from clickhouse_byoc.contract.unreadable import parse_readable
 from clickhouse_byoc.ingress.directory import Replica
 from clickhouse_byoc.ingress.host_names import HostNames
@@ -29,6 +31,7 @@ class RoutedService:
     """Beginnings of client addresses, as `address_prefixes` writes them."""
     read_only: bool = False
     mysql: bool = False
+    placement: Placement | None = None
 
 
 def routed_service(document: ReadOnlyDocument) -> RoutedService | None:
@@ -37,6 +40,7 @@ def routed_service(document: ReadOnlyDocument) -> RoutedService | None:
     service = next(iter(parse_readable(outline_from, [document])), None)
     if service is None or service.deleting:
         return None
+    placement = service_status_of(document).placement
     return RoutedService(
         name=service.name,
         client_service=f"{service.warehouse}-{service.name}",
@@ -45,6 +49,7 @@ def routed_service(document: ReadOnlyDocument) -> RoutedService | None:
         else ("",),
         read_only=service.read_only,
         mysql=service.mysql,
+        placement=placement and replace(placement, postponed=None, to_disconnect=()),
     )
 
 

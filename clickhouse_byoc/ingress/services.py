@@ -141,7 +141,8 @@ def change_entry(entries: dict[str, T], name: str, value: T | None) -> bool:
 
 def trim_own_service(document: Document) -> Document:
     spec = stored_fields(stored_spec(document), ROUTING_FIELDS)
-    return {"metadata": kept_metadata(document), "spec": spec}
+    status = stored_fields(document.get("status") or {}, ["placement"])
+    return {"metadata": kept_metadata(document), "spec": spec, "status": status}
 
 
 def trim_kubernetes_service(document: Document) -> Document:

@@ -19,6 +19,7 @@ from clickhouse_byoc.ingress.metrics import Metrics
 from clickhouse_byoc.ingress.routes import Tables, replica_rows, tables
 from clickhouse_byoc.ingress.runtime_api import ProxyError, RefusedError, RuntimeApi
 from clickhouse_byoc.ingress.services import Services
+from clickhouse_byoc.ingress.slots import SlotTable
 from clickhouse_byoc.object_cache.informer import READ_TIMEOUT
 
 DEBOUNCE_DELAY = timedelta(milliseconds=50)
@@ -37,6 +38,7 @@ class Updater:
     certificates: Path
     metrics: Metrics
     stopping: threading.Event = field(default_factory=threading.Event)
+    slots: SlotTable = field(default_factory=SlotTable)
     wanted: tuple[Tables, str] | None = None
     """The tables and their digest; None before all services are known."""
     unusable: str = ""
@@ -52,7 +54,8 @@ class Updater:
 
     def one_pass(self) -> None:
         """An unavailable API server changes nothing: the proxy keeps what it has."""
-        if self.services.is_synced and (self.services.changed.is_set() or self.wanted is None):
+        changed = self.services.changed.is_set() or self.wanted is None
+        if (self.services.is_synced and changed) or self.slots.is_outdated:
             self.services.changed.clear()
             self.wanted = self.compute()
         try:
@@ -71,7 +74,9 @@ class Updater:
         services, addresses = list(self.services.routed.values()), dict(self.services.addresses)
         replicas = self.services.all_replicas()
         write_directory(Path(self.proxy.files.directory), replicas)
-        found = tables(services, addresses, self.names) | {Table.REPLICAS: replica_rows(replicas)}
+        # The slots come first, because the controller counts on a hold beginning soon.
+        found = {Table.SLOTS: self.slots.rows(services, replicas)}
+        found |= tables(services, addresses, self.names) | {Table.REPLICAS: replica_rows(replicas)}
         return found, hashlib.sha256(repr(found).encode()).hexdigest()[:16]
 
     def update_tables(self, state: dict[str, str]) -> None:

@@ -8,6 +8,7 @@ from enum import StrEnum
 from fractions import Fraction
 from math import ceil
 
+from clickhouse_byoc.contract.routing import Routing
 from clickhouse_byoc.contract.scaling import Mode
 from clickhouse_byoc.scaling.sizing import UNIT_BYTES, UNIT_MILLICORES, WindowSummary
 from clickhouse_byoc.scaling.vertical import COVERAGE_FOR_SHRINKING_PERCENT
@@ -36,6 +37,7 @@ class Reason(StrEnum):
     PROTECTED = "protected"
     LOAD_TOO_SHORT = "load_too_short_to_add"
     QUIET_TOO_SHORT = "quiet_too_short_to_remove"
+    NO_CLIENTS = "no_clients_for_more_replicas"
     ADD_REPLICAS = "add_replicas"
     REMOVE_REPLICAS = "remove_replicas"
 
@@ -58,6 +60,9 @@ class Facts:
     operation_in_flight: bool = False
     floor_replicas: int = 1
     """Recently requested by a user or the schedule."""
+    routing: Routing = Routing.SPREAD
+    all_replicas_work: bool = False
+    """Measurements show that no replica is idle."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -95,6 +100,10 @@ def from_metrics(facts: Facts, recent: WindowSummary, calm: WindowSummary) -> De
         wanted = clamp(ceil(facts.replicas * busy / TARGET), facts)
         if wanted == facts.replicas:
             return replace(hold, reason=Reason.AT_BOUND)
+        if facts.routing is Routing.CLIENT and facts.all_replicas_work:
+            wanted = facts.replicas + 1  # the load does not show how many clients there are
+        elif facts.routing is not Routing.SPREAD:
+            return replace(hold, reason=Reason.NO_CLIENTS)
         return change_replicas(facts, hold, wanted, Reason.ADD_REPLICAS)
     if quiet >= LOW:
         return hold

@@ -54,7 +54,7 @@ def drain(seen: ObservedReplicas, now: datetime) -> Step | None:
     once."""
     old, extra = stale_replicas(seen), surplus(seen)
     if not old:
-        return drain_step(Reason.SURPLUS, extra) if extra else None
+        return drain_step(seen, Reason.SURPLUS, extra) if extra else None
     kept = replicas_to_keep(seen)
     if len(kept) < seen.wanted.replicas or not all(r.up for r in kept):
         return None
@@ -66,10 +66,14 @@ def drain(seen: ObservedReplicas, now: datetime) -> Step | None:
             state=State.ADMIT,
             look_again=remaining,
         )
-    return drain_step(Reason.REPLACED, [*old, *extra])
+    return drain_step(seen, Reason.REPLACED, [*old, *extra])
 
 
-def drain_step(reason: Reason, leaving: list[ReplicaSeen]) -> Step:
+def drain_step(seen: ObservedReplicas, reason: Reason, leaving: list[ReplicaSeen]) -> Step:
+    for replica in leaving:
+        if replica.slot is not None:
+            used = replace(replica, detail="its clients have yet to move")
+            return wait_for(used, State.ADMIT, Reason.MOVING_CLIENTS, seen.limits.look_soon)
     return Step(action=Action.DRAIN, reason=reason, state=State.DRAIN, rids=rids(leaving))
 
 

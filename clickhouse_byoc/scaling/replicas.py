@@ -156,6 +156,8 @@ class ReplicaSeen:
     rebuildable: bool = False
     """Its volume is intact, so missing objects can be created again."""
     serving: bool = False
+    slot: int | None = None
+    """Its first position among the replicas that the routing has chosen."""
     served_at: datetime | None = None
     admitted_at: datetime | None = None
     draining_since: datetime | None = None

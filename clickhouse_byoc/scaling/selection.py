@@ -1,5 +1,6 @@
 """Select the replicas that match the wanted state, those to keep, and the surplus."""
 
+import math
 from collections.abc import Callable, Iterable
 
 from clickhouse_byoc.scaling.replicas import ObservedReplicas, ReplicaSeen
@@ -13,12 +14,13 @@ def matching_replicas(seen: ObservedReplicas) -> list[ReplicaSeen]:
     return sorted(same, key=keep_priority)
 
 
-def keep_priority(replica: ReplicaSeen) -> tuple[bool, bool, bool, int, int, str, str]:
-    """Sort key, best first: admitted, up, of this release, least behind, oldest."""
+def keep_priority(replica: ReplicaSeen) -> tuple[bool, bool, bool, float, int, int, str, str]:
+    """Sort key, best first: admitted, up, of this release, with clients, least behind, oldest."""
     return (
         replica.admitted_at is None,
         not replica.up,
         replica.deferred,
+        math.inf if replica.slot is None else replica.slot,
         -replica.copied_bytes,
         replica.backlog,
         replica.created_at.isoformat(),

@@ -28,6 +28,7 @@ SAME_CRASH = timedelta(hours=1)
 NOT_QUIET = frozenset(
     {vertical.Reason.GROW, vertical.Reason.STEADY, vertical.Reason.AT_BOUND, vertical.Reason.PINNED}
     | {horizontal.Reason.ADD_REPLICAS, horizontal.Reason.STEADY, horizontal.Reason.AT_BOUND}
+    | {horizontal.Reason.NO_CLIENTS}
 )
 
 

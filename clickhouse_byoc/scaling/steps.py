@@ -86,6 +86,7 @@ class Reason(StrEnum):
     WARMING = "Warming"
     SYNCED = "Synced"
     SOAKING = "Soaking"
+    MOVING_CLIENTS = "MovingClients"
     SOAK_FAILED = "SoakFailed"
     READMITTED = "Readmitted"
     BEST_AVAILABLE = "BestAvailable"

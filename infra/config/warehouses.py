@@ -20,6 +20,7 @@ from clickhouse_byoc.contract.limits import (
 from clickhouse_byoc.contract.model import Service, Warehouse
 from clickhouse_byoc.contract.names import MAX_SERVICE_NAME_LENGTH, MAX_WAREHOUSE_NAME_LENGTH
 from clickhouse_byoc.contract.releases import WINDOW_HOURS, Channel
+from clickhouse_byoc.contract.routing import Routing
 from clickhouse_byoc.contract.schemas.defaults import default_and_limits
 from clickhouse_byoc.contract.service_spec import HOST_NAME, MAX_HOSTS
 from clickhouse_byoc.contract.service_spec import SPEC as SERVICE
@@ -166,6 +167,9 @@ class ServiceConfig(Section):
         None, description="Your own server configuration, added to that of the warehouse"
     )
     mysql: bool = Field(False, description="Accept MySQL clients; needs endpoints.mysql")
+    routing: Routing | None = Field(
+        None, description="Which replica gets a client; by default client, or spread if read-only"
+    )
     zone_safe_inserts: bool = Field(
         False, description="Answer an insert only when replicas in two zones have its rows"
     )

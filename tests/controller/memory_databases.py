@@ -65,6 +65,11 @@ class MemoryDatabases:
     unregistered: set[str] = field(default_factory=set)
     """Seeded replicas whose databases Keeper does not know yet."""
     verified: set[str] = field(default_factory=set)
+    disconnected: list[str] = field(default_factory=list)
+    keeping_connections: set[str] = field(default_factory=set)
+    writes: dict[str, list[timedelta]] = field(default_factory=dict)
+    behind: set[str] = field(default_factory=set)
+    """Replicas that lack parts, but too few for a probe to show it."""
 
     def forget(self, peer: Peer) -> None:
         """Its answers are of now."""
@@ -260,6 +265,21 @@ class MemoryDatabases:
 
     def end_warm_up(self, login: Login, peer: Peer) -> None:
         self.probes[peer.rid]["warming"] = False
+
+    def close_connections(self, login: Login, peer: Peer) -> None:
+        self.answer()
+        if peer.rid in self.keeping_connections:
+            raise SqlError("timed out")
+        self.disconnected.append(peer.rid)
+
+    def running_writes(self, login: Login, peer: Peer) -> Sequence[timedelta]:
+        self.answer()
+        return self.writes.get(peer.rid, ())
+
+    def catch_up(self, login: Login, peer: Peer, sources: Sequence[Peer]) -> None:
+        self.answer()
+        if peer.rid in self.behind:
+            raise SqlError("SYNC REPLICA timed out")
 
     def quiesce(self, login: Login, peer: Peer) -> None:
         self.quieted.add(peer.rid)

@@ -14,6 +14,7 @@ from clickhouse_byoc.cli.services import (
     logs_events,
     mysql,
     queries,
+    routing,
     settings,
     sleep,
     tls,
@@ -46,6 +47,7 @@ app.command()(tls.tls)
 app.command()(config_command("service"))
 app.command()(settings.settings)
 app.command()(mysql.mysql)
+app.command()(routing.routing)
 app.command("zone-safe-inserts")(zone_safe_inserts)
 app.command()(lifecycle.delete)
 app.command()(logs_events.logs)

@@ -25,6 +25,7 @@ from clickhouse_byoc.cli.options import (
 from clickhouse_byoc.cli.output import print_json, print_line, say
 from clickhouse_byoc.cli.stack import StackOption
 from clickhouse_byoc.contract.names import NAMESPACE
+from clickhouse_byoc.contract.routing import Routing
 
 if TYPE_CHECKING:
     from clickhouse_byoc.operations.services.estimates import Duration
@@ -74,6 +75,10 @@ def create(
         typer.Option(metavar="NAME", help="Host name that TLS clients connect to; repeatable."),
     ] = None,
     mysql: Annotated[bool, typer.Option("--mysql", help="Accept MySQL clients.")] = False,
+    routing: Annotated[
+        Routing | None,
+        typer.Option(help="Which replica gets a client. Default: client, or spread if read-only."),
+    ] = None,
     zone_safe_inserts: Annotated[
         bool,
         typer.Option("--zone-safe-inserts", help="Answer an insert when two zones have its rows."),
@@ -103,6 +108,7 @@ def create(
         allow=allow or (),
         tls=tls_of(tls_secret, tls_host or ()),
         mysql=mysql,
+        routing=routing,
         zone_safe_inserts=zone_safe_inserts,
     )
     services = services_of(stack, namespace)

@@ -17,9 +17,14 @@ from clickhouse_byoc.cli.output import (
 from clickhouse_byoc.cli.stack import StackOption
 from clickhouse_byoc.contract.documents import UNKNOWN
 from clickhouse_byoc.contract.names import NAMESPACE
+from clickhouse_byoc.contract.routing import ROUTING_MEANINGS
 
 if TYPE_CHECKING:
     from clickhouse_byoc.operations.services.view import ServiceView
+
+ADDRESS_ADVICE = """\
+applications: ingress-https or ingress-migrations, which translate DDL
+bulk data: ingress-native-tls, where statements run as typed"""
 
 
 def list_services(
@@ -62,6 +67,7 @@ def print_service(view: ServiceView) -> None:
     from clickhouse_byoc.operations.services.copy_progress import describe_copy
 
     smallest, largest = view.memory_gib
+    has_ingress = any(each.name == "ingress-migrations" for each in view.endpoints)
     facts = {
         "service": view.name,
         "display name": view.display_name,
@@ -72,7 +78,9 @@ def print_service(view: ServiceView) -> None:
         "ready": view.ready,
         "scaling": f"{smallest} to {largest} GiB",
         "version": view.version,
+        "routing": f"{view.routing}: {ROUTING_MEANINGS[view.routing]}",
         "endpoints": "\n".join(map(str, view.endpoints)) or UNKNOWN,
+        **({"which to use": ADDRESS_ADVICE} if has_ingress else {}),
         "age": age(view.created_at),
     }
     if view.operation:

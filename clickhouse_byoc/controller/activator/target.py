@@ -34,7 +34,7 @@ class Target:
     mysql: bool = False
     allowlist: tuple[Network, ...] = ()
     addresses: tuple[str, ...] = ()
-    """Addresses of serving replicas."""
+    """Addresses of serving replicas; only of the one that the ingress will use, if it is known."""
 
     def admits(self, address: str) -> bool:
         """An empty list allows everyone whom the network admits."""
@@ -48,8 +48,11 @@ class Target:
 def target_from(document: Mapping[str, Any]) -> Target:
     service = service_from(document)
     status = service_status_of(document)
-    serving = (each for each in status.replicas if each.serving and each.phase == "Serving")
-    addresses = tuple(each.address for each in serving if each.address)
+    serving = [each for each in status.replicas if each.serving and each.phase == "Serving"]
+    first = [
+        each for each in serving if status.placement and each.rid in status.placement.slots[:1]
+    ]
+    addresses = tuple(each.address for each in first or serving if each.address)
     return Target(
         key=Key(service.namespace, service.name),
         state=state_of(service, bool(status.idle.sleep), addresses),

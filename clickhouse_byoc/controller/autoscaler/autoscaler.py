@@ -6,7 +6,7 @@ import asyncio
 import time
 from collections.abc import Callable, Mapping
 from contextlib import suppress
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 from typing import Any
 
@@ -16,6 +16,7 @@ from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.common.prometheus import MetricsError
 from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.contract.limits import UNIT_GIB
+from clickhouse_byoc.contract.routing import Routing
 from clickhouse_byoc.contract.scaling import Mode
 from clickhouse_byoc.contract.scaling_state import By
 from clickhouse_byoc.contract.schemas.records import write
@@ -27,6 +28,11 @@ from clickhouse_byoc.controller.autoscaler.decision import (
     ServiceWindows,
     SizingDecision,
     decide_size,
+)
+from clickhouse_byoc.controller.autoscaler.idle_replicas import (
+    find_cpu_cores,
+    idle_replicas,
+    is_busy,
 )
 from clickhouse_byoc.controller.autoscaler.load_history import LoadHistory, Windows
 from clickhouse_byoc.controller.autoscaler.metrics import AutoscalerMetrics
@@ -72,13 +78,16 @@ class FleetWindows:
     """Windows of all services in this tick; None if Prometheus is unavailable."""
 
     windows: Mapping[Any, Windows] | None
+    cpu_cores: Mapping[Key, Mapping[str, float]] = field(default_factory=dict)
 
     def of(self, subject: ServiceSizing) -> ServiceWindows:
         if self.windows is None or not subject.needs_metrics:
             return ServiceWindows()
         if subject.settings.horizontal is not None:
             calm, recent = (self.windows[length].of(subject.key) for length in HORIZONTAL_WINDOWS)
-            return ServiceWindows(calm=calm, recent=recent)
+            cores = self.cpu_cores.get(subject.key)
+            all_work = cores is not None and not idle_replicas(cores)
+            return ServiceWindows(calm=calm, recent=recent, all_replicas_work=all_work)
         long, short = (self.windows[length].of(subject.key) for length in VERTICAL_WINDOWS)
         slow = is_slow(subject.new_replicas_take)
         recent = self.windows[RECENT].of(subject.key) if slow else None
@@ -101,7 +110,7 @@ class Autoscaler:
         now = self.clock()
         documents = self.kube.list(SERVICE, self.namespace, {})
         subjects = parse_readable(lambda each: sizing_from(each, self.most), documents)
-        known = self.read(subjects, now)
+        known = replace(self.read(subjects, now), cpu_cores=self.survey_replicas(subjects, now))
         concerned = [subject for subject in subjects if subject.needs_evaluation]
         crashed = crashes_by_service(self.kube, self.namespace) if concerned else {}
         listed = self.kube.list(WAREHOUSE, self.namespace, {}) if concerned else ()
@@ -131,6 +140,26 @@ class Autoscaler:
                 for length in (*VERTICAL_WINDOWS, *HORIZONTAL_WINDOWS)
             }
         )
+
+    def survey_replicas(
+        self, subjects: list[ServiceSizing], now: datetime
+    ) -> dict[Key, dict[str, float]]:
+        """Reports idle replicas, and returns the load of all. Without data, a report stays."""
+        routed = {
+            s.key: s for s in subjects if s.is_running and s.service.routing is not Routing.SPREAD
+        }
+        loads = {}
+        if self.measured is not None:
+            with suppress(MetricsError):
+                loads = find_cpu_cores(self.measured.prometheus, routed, now)
+        for subject in subjects:
+            key, cores = subject.key, loads.get(subject.key, {})
+            idle = idle_replicas(cores) if is_busy(cores, subject.actual_units) else ()
+            if (cores or key not in routed) and idle != subject.reported.status.idle_replicas:
+                status = {"idleReplicas": list(idle) or None}
+                with suppress(ClusterError):
+                    self.kube.patch_status(SERVICE, key.namespace, key.name, status)
+        return loads
 
     def evaluate_service(
         self,

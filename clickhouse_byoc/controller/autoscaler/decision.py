@@ -33,6 +33,7 @@ class ServiceWindows:
     short: WindowSummary | None = None
     calm: WindowSummary | None = None
     recent: WindowSummary | None = None
+    all_replicas_work: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -147,6 +148,8 @@ def decide_horizontal(
             since_last=None if last is None else now - last,
             operation_in_flight=subject.operation_in_flight,
             floor_replicas=held.floor_replicas,
+            routing=service.routing,
+            all_replicas_work=seen.all_replicas_work,
         ),
         memory.demand,
         subject.new_replicas_take,

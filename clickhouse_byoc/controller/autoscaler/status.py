@@ -45,6 +45,7 @@ SENTENCES: Mapping[str, str] = {
     H.LOAD_TOO_SHORT: "not scaling up to {replicas} replicas yet: it would take longer than the"
     " load has lasted",
     H.QUIET_TOO_SHORT: "not scaling down to {replicas} replicas yet: they are slow to get back",
+    H.NO_CLIENTS: "not adding replicas: the routing would give them no clients",
     H.ADD_REPLICAS: "scaling up to {replicas} replicas: the busiest is above 80 %",
     H.REMOVE_REPLICAS: "scaling down to {replicas} replicas: the busiest was below 45 % for 1 hour",
     SCHEDULE_BEGAN: "schedule rule {rule!r} started: {size}, {replicas} replicas",

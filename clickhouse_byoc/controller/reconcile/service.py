@@ -7,6 +7,8 @@ from datetime import datetime, timedelta
 from clickhouse_byoc.clouds.data_keys import DataKeys
 from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.contract.model import Deployment, Service, Warehouse, server_image
+from clickhouse_byoc.contract.routing import Placement
+from clickhouse_byoc.contract.schemas.records import write
 from clickhouse_byoc.contract.service_status import IdleMemory
 from clickhouse_byoc.controller.access_interfaces import AccessTools
 from clickhouse_byoc.controller.backups.interfaces import BackupTools
@@ -18,6 +20,7 @@ from clickhouse_byoc.controller.keeper_recovery.tools import RecoveryTools
 from clickhouse_byoc.controller.last_results import LastResults
 from clickhouse_byoc.controller.parallel_queries import MapFunction, map_sequentially
 from clickhouse_byoc.controller.pipes.tools import PipeTools
+from clickhouse_byoc.controller.reconcile.client_mover import ClientMover, next_stage_in
 from clickhouse_byoc.controller.reconcile.fallback_config import config_for_new_replicas
 from clickhouse_byoc.controller.reconcile.journal import Journal
 from clickhouse_byoc.controller.reconcile.keeper.reports import HttpKeeperReports, KeeperReports
@@ -34,6 +37,7 @@ from clickhouse_byoc.controller.reconcile.service_inputs import (
 )
 from clickhouse_byoc.controller.reconcile.step_context import IdSource, StepContext
 from clickhouse_byoc.scaling.database_catalog import Catalog
+from clickhouse_byoc.scaling.placement import with_slots
 from clickhouse_byoc.scaling.repair import outdate_doomed
 from clickhouse_byoc.scaling.replicas import ObservedReplicas
 from clickhouse_byoc.scaling.seeding import outdate_laggards
@@ -51,6 +55,7 @@ from clickhouse_byoc.warehouses.lifecycle.idle_state import (
     with_sleep_request,
 )
 from clickhouse_byoc.warehouses.lifecycle.maintenance import release_conditions, within_window
+from clickhouse_byoc.warehouses.lifecycle.routing_conditions import routing_conditions
 from clickhouse_byoc.warehouses.lifecycle.seed_conditions import seed_conditions
 from clickhouse_byoc.warehouses.lifecycle.service import Decision, ServiceSeen, decide, keeps_data
 from clickhouse_byoc.warehouses.lifecycle.sizing_conditions import sizing_conditions
@@ -134,14 +139,19 @@ def reconcile_service(key: Key, world: World) -> timedelta | None:
                 return None
             reported, now = found[1], world.clock()
             view, decision = observe_and_decide(*found, world, now)
-        report(view, decision, reported, world, now)
+        context = step_context(view, decision, world, now)
+        mover = ClientMover(context=context, seen=view.seen.replicas, clock=world.clock)
+        asleep = bool(next_idle_state(view.seen, decision, now).sleep)
+        placement = mover.advance(reported.status.placement, asleep=asleep)
+        report(view, decision, placement, reported, world, now)
         withdraw_rejected_stop(view.seen, world.cluster)
         world.journal.step(service, decision.step, decision.op)
-        take_step(decision.step, step_context(view, decision, world, now))
+        take_step(decision.step, context)
     except ClusterError as error:
         world.journal.report_failure(service, error)
         raise
-    return NOW if decision.step.acts else decision.step.look_again
+    look_again = min(decision.step.look_again, next_stage_in(placement, world.clock()))
+    return NOW if decision.step.acts else look_again
 
 
 def withdraw_rejected_stop(seen: ServiceSeen, cluster: Cluster) -> None:
@@ -230,7 +240,7 @@ def observe_service(
     )
     existing = ObservedReplicas(
         wanted=world.wanted_replicas.of(service.uid, deployment, warehouse, service),
-        replicas=tuple(replicas),
+        replicas=with_slots(replicas, reported.status.placement),
         op=reported.op,
         warehouse_serves=bool(peers),
         needs_source=not service.is_primary or bool(reported.status.version),
@@ -271,7 +281,12 @@ def observe_service(
 
 
 def report(
-    view: ServicePass, decision: Decision, reported: Reported, world: World, now: datetime
+    view: ServicePass,
+    decision: Decision,
+    placement: Placement,
+    reported: Reported,
+    world: World,
+    now: datetime,
 ) -> None:
     seen, service = view.seen, view.seen.service
     verdict = first_refusal(seen.verdict, seen.stop_verdict)
@@ -287,6 +302,7 @@ def report(
         conditions, service, seen.warehouse, seen.replicas, decision.phase, decision.step
     )
     conditions.extend(database_conditions(seen.replicas))
+    conditions.extend(routing_conditions(service, placement, reported.status.idle_replicas))
     conditions.extend(seed_conditions(seen.replicas))
     conditions.extend(release_conditions(seen.replicas, seen.warehouse, now))
     status = service_status(
@@ -302,6 +318,7 @@ def report(
         before=reported.status,
         now=now,
     )
+    status["placement"] = write(placement)
     if would_change(reported.document, status):
         world.cluster.report(service, status)
 

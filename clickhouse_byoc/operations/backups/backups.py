@@ -13,6 +13,7 @@ from clickhouse_byoc.contract.limits import MIN_MEMORY_GIB, MIN_PRIMARY_REPLICAS
 from clickhouse_byoc.contract.names import ACTIVATE, NAMESPACE
 from clickhouse_byoc.contract.objects import requested_warehouse
 from clickhouse_byoc.contract.outline import outline_from, warehouse_name_of
+from clickhouse_byoc.contract.routing import initial_routing
 from clickhouse_byoc.contract.stored_spec import (
     drill_warehouse_spec,
     restored_warehouse_spec,
@@ -175,7 +176,8 @@ class Backups:
             document["metadata"]["annotations"] = dict(annotations)
         made = self.cluster.create(WAREHOUSE, document)
         size = stored_fields(primary, ("replicas", "memory", "allowlist"))
-        wanted = {"warehouse": warehouse, "role": "primary", **size}
+        routing = initial_routing(read_only=False).value
+        wanted = {"warehouse": warehouse, "role": "primary", "routing": routing, **size}
         try:
             Services(cluster=self.cluster, namespace=self.namespace).add(
                 object_document("Service", service, self.namespace, wanted), made

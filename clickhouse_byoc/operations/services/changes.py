@@ -11,6 +11,7 @@ from clickhouse_byoc.contract.limits import CLI_REPLICAS, MIN_MEMORY_GIB
 from clickhouse_byoc.contract.names import API_VERSION
 from clickhouse_byoc.contract.objects import draft_service
 from clickhouse_byoc.contract.outline import outline_from
+from clickhouse_byoc.contract.routing import Routing, initial_routing
 from clickhouse_byoc.contract.scaling import Mode, Policy
 from clickhouse_byoc.errors import InvalidRequestError
 from clickhouse_byoc.operations.services.allowlist import Network, allowlist
@@ -61,12 +62,13 @@ class NewService:
     tls: Document | None = None
     mysql: bool = False
     zone_safe_inserts: bool = False
+    routing: Routing | None = None
 
 
 def service_document(new: NewService, role: str, namespace: str) -> Document:
     check_choice(role, tuple(CLI_REPLICAS), "role")
     scaling = new.memory.scaling(new.replicas or CLI_REPLICAS[role], new.idle_minutes)
-    spec = new_spec(new.warehouse, role, scaling, read_only=new.read_only)
+    spec = new_spec(new.warehouse, role, scaling, read_only=new.read_only, routing=new.routing)
     if new.allow:
         spec["allowlist"] = allowlist(Network(source=each) for each in new.allow)
     if new.tls is not None:
@@ -78,12 +80,15 @@ def service_document(new: NewService, role: str, namespace: str) -> Document:
     return object_document("Service", new.name, namespace, spec)
 
 
-def new_spec(warehouse: str, role: str, scaling: Scaling, *, read_only: bool) -> Document:
+def new_spec(
+    warehouse: str, role: str, scaling: Scaling, *, read_only: bool, routing: Routing | None = None
+) -> Document:
     """The smallest service, scaled as requested."""
     spec = {
         "warehouse": warehouse,
         "role": role,
         "access": "readOnly" if read_only else "readWrite",
+        "routing": (routing or initial_routing(read_only=read_only)).value,
         "replicas": CLI_REPLICAS[role],
         "memory": dict.fromkeys(("minGib", "maxGib", "gib"), MIN_MEMORY_GIB),
     }

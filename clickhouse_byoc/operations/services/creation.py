@@ -27,6 +27,7 @@ from clickhouse_byoc.contract.names import GROUP, MAX_SERVICE_NAME_LENGTH, NAMES
 from clickhouse_byoc.contract.new_warehouse import new_warehouse_spec
 from clickhouse_byoc.contract.objects import warehouse_from
 from clickhouse_byoc.contract.outline import outline_from, warehouse_name_of
+from clickhouse_byoc.contract.routing import Routing
 from clickhouse_byoc.errors import (
     AlreadyExistsError,
     OperationError,
@@ -59,6 +60,7 @@ class ServiceRequest:
     """The name of an existing warehouse. None creates a new one."""
     read_only: bool = False
     mysql: bool = False
+    routing: Routing | None = None
     warehouse_spec: Mapping[str, Any] = field(default_factory=dict)
     """Applies only to a new warehouse."""
 
@@ -170,7 +172,7 @@ def service_spec(asked: ServiceRequest, warehouse: str) -> Document:
     if scaling.replicas is None:
         low, high = scaling.range or (API_REPLICAS, API_REPLICAS)
         scaling = replace(scaling, present_replicas=clamp(API_REPLICAS, low, high))
-    spec = new_spec(warehouse, role, scaling, read_only=asked.read_only)
+    spec = new_spec(warehouse, role, scaling, read_only=asked.read_only, routing=asked.routing)
     if asked.mysql:
         spec["mysql"] = True
     if asked.tags:

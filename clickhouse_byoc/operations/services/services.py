@@ -19,6 +19,7 @@ from clickhouse_byoc.contract.outline import (
     display_name_of,
     warehouse_name_of,
 )
+from clickhouse_byoc.contract.routing import Routing
 from clickhouse_byoc.contract.stored_spec import (
     stored_fields,
     stored_spec,
@@ -134,6 +135,9 @@ class Services:
 
     def switch_mysql(self, name: str, *, on: bool) -> None:
         self.change(name, {"spec": {"mysql": on or None}})
+
+    def set_routing(self, name: str, routing: Routing) -> None:
+        self.change(name, {"spec": {"routing": routing.value}})
 
     def switch_zone_safe_inserts(self, name: str, *, on: bool) -> None:
         """New replicas replace the existing ones."""

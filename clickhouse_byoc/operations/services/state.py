@@ -51,6 +51,10 @@ def is_settled(view: ServiceView | None) -> bool:
     return at_rest or is_running(view)
 
 
+def is_routed(view: ServiceView | None) -> bool:
+    return view is not None and view.current and view.routing_in_effect is view.routing
+
+
 def is_idle(view: ServiceView | None) -> bool:
     return view is not None and view.phase == "Idle"
 
@@ -69,6 +73,8 @@ def describe(view: ServiceView) -> str:
         parts.append(step + (f" ({operation.message})" if operation.message else ""))
     if not view.current:
         parts.append("the controller has not seen the change yet")
+    if postponed := view.condition("ClientsMoved"):
+        parts.append(postponed.message)
     asleep = view.condition("Asleep")
     if view.phase == "Running" and asleep and asleep.reason != "Running":
         parts.append(f"kept awake by {asleep.reason}")

@@ -10,6 +10,7 @@ from clickhouse_byoc.contract.documents import UNKNOWN, ReadOnlyDocument
 from clickhouse_byoc.contract.model import Service
 from clickhouse_byoc.contract.objects import service_from
 from clickhouse_byoc.contract.problems import Problem, problems_in
+from clickhouse_byoc.contract.routing import Routing
 from clickhouse_byoc.contract.service_status import (
     CopyStatus,
     OperationStatus,
@@ -42,6 +43,9 @@ class ServiceView:
     generation: int
     observed_generation: int
     created_at: datetime | None
+    routing: Routing = Routing.SPREAD
+    routing_in_effect: Routing = Routing.SPREAD
+    """This differs from `routing` until the clients have moved."""
     endpoints: tuple[EndpointStatus, ...] = ()
     operation: OperationStatus | None = None
     replicas: tuple[ReplicaStatus, ...] = ()
@@ -87,6 +91,8 @@ def service_view(document: ReadOnlyDocument) -> ServiceView:
         generation=service.generation,
         observed_generation=status.observed_generation,
         created_at=parse_optional_timestamp(document["metadata"].get("creationTimestamp")),
+        routing=service.routing,
+        routing_in_effect=status.placement.routing if status.placement else Routing.SPREAD,
         endpoints=status.endpoints,
         operation=status.op,
         replicas=status.replicas,

@@ -76,7 +76,7 @@ def client(at: Address) -> Snippet:
     code = f"""{at.with_ca(f"SSL_CERT_FILE={CA_FILE} ")}clickhouse-client \\
   --host {host} --port {at.port}{" --secure" if at.is_secure else ""} \\
   --user {shlex.quote(at.user)} --password"""
-    shared = f" All clients of this host share one replica, so give applications {at.host}."
+    shared = f" This host also suits applications. For bulk data, use {at.host}."
     note = "It asks for the password." + shared * at.is_secure
     return Snippet(client="clickhouse-client", code=code, note=note)
 

@@ -66,6 +66,7 @@ def service_document(
         clickhouse_version=status.version or None,
         endpoints=[*endpoints(status), *mysql_endpoint(spec, status)],
         mysql_enabled=spec.mysql,
+        routing=spec.routing,
         created_at=service["metadata"]["creationTimestamp"],
         is_primary=spec.is_primary,
         has_secondaries=spec.is_primary and has_several_services(warehouse),

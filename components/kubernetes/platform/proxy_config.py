@@ -8,9 +8,9 @@ from pathlib import Path
 from clickhouse_byoc.components.kubernetes.platform.proxy_mysql import mysql_sections
 from clickhouse_byoc.components.kubernetes.platform.proxy_routing import (
     admission,
-    choose_replica,
     destination,
     http_rules,
+    use_slot,
 )
 from clickhouse_byoc.contract.ingress import (
     ADDRESS_HEADER,
@@ -96,7 +96,8 @@ class ProxyConfig:
 
     @property
     def scripts(self) -> list[str]:
-        return [self.files.progress_filter, *([self.files.mysql_router] if self.mysql else [])]
+        mysql = [self.files.mysql_router] if self.mysql else []
+        return [self.files.progress_filter, self.files.slot_chooser, *mysql]
 
     @property
     def proxy_header(self) -> str:
@@ -172,10 +173,11 @@ def native_rules(files: IngressFiles) -> str:
     phase = "tcp-request content"
     return f"""\
     {phase} reject if !known or !admitted
-    {phase} accept if !for_migrations
-    {phase} set-var(txn.draw) var(sess.service),crc32(1)
-{choose_replica(files, phase, "!placed")}{destination(files, phase)}\
+    # A rule may wait only for this long.
+    tcp-request inspect-delay 30s
+{use_slot(files, phase)}{destination(files, phase)}\
     use_backend native-translator if for_migrations
+    use_backend native-replicas if placed
 """
 
 
@@ -217,6 +219,7 @@ global
     .if version_atleast(3.1)
     tune.lua.bool-sample-conversion normal
     .endif
+    setenv SLOTS_TABLE {files.table(Table.SLOTS)}
 {loading}\
 {spellings}\
     ssl-default-bind-options ssl-min-ver TLSv1.2
@@ -273,6 +276,9 @@ backend services
     tcp-request content set-dst var(sess.service),map_str_ip({files.table(Table.ADDRESSES)})
     tcp-request content set-dst-port var(sess.port)
     server service 0.0.0.0:0
+
+backend native-replicas
+    server replica 0.0.0.0:0
 
 backend replicas
     mode http

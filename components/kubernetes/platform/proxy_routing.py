@@ -50,12 +50,23 @@ if !placed
 
 
 def http_rules(files: IngressFiles) -> str:
-    return sticky_replica(files) + destination(files, "http-request") + RECOGNITION
+    """The replica is chosen last, because clients may move while the proxy waits for a body."""
+    phase = "http-request"
+    return RECOGNITION + use_slot(files, phase) + sticky_replica(files) + destination(files, phase)
+
+
+def use_slot(files: IngressFiles, phase: str) -> str:
+    """Sets txn.address, unless the clients of this host name are spread."""
+    return f"""\
+    {phase} set-var(txn.slots) var(sess.service),concat(/,sess.suffix)
+    {phase} set-var(txn.hash) src,crc32(1)
+    {phase} lua.use_slot if {{ var(txn.slots),map_str({files.table(Table.SLOTS)}) -m found }}
+"""
 
 
 def sticky_replica(files: IngressFiles) -> str:
-    """A session, or else a connection, keeps its replica while that serves. New sessions are placed
-    by a hash, so that all ingress pods agree."""
+    """Spreads the requests that have no slot. A session, or else a connection, keeps its replica
+    while that serves. New sessions are placed by a hash, so that all ingress pods agree."""
     return f"""\
     acl in_session url_param(session_id) -m len 1:
     http-request set-var-fmt(txn.session) %[var(sess.service)]/%[url_param(session_id)] \
@@ -63,12 +74,12 @@ if in_session
     # The threads of dbt have a session each, and read what the others have just written.
     http-request set-var-fmt(txn.session) %[var(sess.service)]/%[src] \
 if {{ url_param(session_id) -m beg dbt }}
-    http-request set-var(txn.session) var(sess.service) if for_migrations
+    http-request unset-var(txn.session) if placed
     acl sticky var(txn.session) -m found
     http-request track-sc0 var(txn.session),sha1 table sessions if sticky
     http-request set-var(txn.replica) sc_get_gpt0(0) if sticky
     http-request set-var(txn.replica) var(sess.replica) if !sticky
-    http-request set-var(txn.address) {address_of_replica(files)}
+    http-request set-var(txn.address) {address_of_replica(files)} if !placed
     http-request set-var(txn.draw) var(txn.session),crc32(1) if sticky !placed
     http-request set-var(txn.draw) rand if !sticky !placed
 {choose_replica(files, "http-request", "!placed")}\

@@ -6,6 +6,7 @@ from datetime import datetime, timedelta
 
 from clickhouse_byoc.common.redaction import redacted
 from clickhouse_byoc.contract.model import Warehouse
+from clickhouse_byoc.controller.clickhouse import client_moves
 from clickhouse_byoc.controller.clickhouse.activity import (
     quiesce_replica,
     replica_activity,
@@ -293,6 +294,15 @@ class SqlDatabases:
             return replica_activity(self.sql, login, peer, within)
         except SqlError:
             return None
+
+    def close_connections(self, login: Login, peer: Peer) -> None:
+        client_moves.close_connections(self.sql, login, peer)
+
+    def running_writes(self, login: Login, peer: Peer) -> Sequence[timedelta]:
+        return client_moves.running_writes(self.sql, login, peer)
+
+    def catch_up(self, login: Login, peer: Peer, sources: Sequence[Peer]) -> None:
+        client_moves.catch_up(self.sql, login, peer, sources)
 
     def quiesce(self, login: Login, peer: Peer) -> None:
         quiesce_replica(self.sql, login, peer)

@@ -196,6 +196,15 @@ class ThrottledDatabases:
     def missing_collections(self, login: Login, peer: Peer, source: Peer) -> str:
         return self.inner.missing_collections(login, peer, source)
 
+    def close_connections(self, login: Login, peer: Peer) -> None:
+        self.inner.close_connections(login, peer)
+
+    def running_writes(self, login: Login, peer: Peer) -> Sequence[timedelta]:
+        return self.inner.running_writes(login, peer)
+
+    def catch_up(self, login: Login, peer: Peer, sources: Sequence[Peer]) -> None:
+        self.inner.catch_up(login, peer, sources)
+
     def quiesce(self, login: Login, peer: Peer) -> None:
         self.inner.quiesce(login, peer)
         self.forget(peer)

@@ -7,6 +7,7 @@ from datetime import datetime
 from typing import Literal
 from uuid import UUID
 
+from clickhouse_byoc.contract.routing import Routing
 from clickhouse_byoc.operations.services.change_steps import ChangeKind, ChangeStep
 from clickhouse_byoc.server.api.answers.base import Added, Answer
 from clickhouse_byoc.server.services.service_state import ServiceState
@@ -137,6 +138,8 @@ class Service(Answer):
     endpoints: Sequence[Endpoint]
     """Addresses for clients, one for each protocol."""
     mysql_enabled: Added[bool]
+    routing: Added[Routing]
+    """How the ingress chooses the replica for a client."""
     ip_access_list: Sequence[AllowedAddress]
     private_endpoint_ids: Sequence[str]
     available_private_endpoint_ids: Sequence[str]

@@ -16,6 +16,7 @@ from clickhouse_byoc.contract.limits import (
     MAX_OLD_PASSWORD_MINUTES,
     MAX_RULE_NAME_LENGTH,
 )
+from clickhouse_byoc.contract.routing import Routing
 from clickhouse_byoc.contract.service_spec import MAX_TAGS, TAG_KEY, TAG_VALUE
 from clickhouse_byoc.operations.services.allowlist import Network, cidr_of
 from clickhouse_byoc.operations.services.scaling import Scaling
@@ -109,6 +110,8 @@ class NewServiceBody(ScalingBody):
     tags: tuple[TagBody, ...] = Field(default=(), max_length=MAX_TAGS)
     has_transparent_data_encryption: bool | None = None
     endpoints: tuple[EndpointBody, ...] = ()
+    routing: Added[Routing | None] = None
+    """By default `client`, or `spread` for a read-only service."""
     compliance_type: str | None = None
     enable_core_dumps: bool | None = None
 
@@ -149,6 +152,8 @@ class ServiceChange(Body):
     tags: TagChange | None = None
     release_channel: Literal["slow", "default", "fast"] | None = None
     endpoints: tuple[EndpointBody, ...] = ()
+    routing: Added[Routing | None] = None
+    """A change replaces no replica."""
     transparent_data_encryption_key_id: str | None = None
     enable_core_dumps: bool | None = None
 

@@ -80,6 +80,7 @@ ACTIVITIES = {
     "service_update_tags": ("tags",),
     "service_update_private_endpoints": ("privateEndpoints",),
     "service_update_mysql_interface": ("mysql",),
+    "service_update_routing": ("routing",),
     "service_update_autoscaling_memory": ("memory",),
     "service_update_autoscaling_replicas": ("replicas", "scaling"),
     "service_update_autoscaling_idling": ("idle",),
@@ -198,6 +199,7 @@ def request_for(
         warehouse=warehouse["metadata"]["name"] if warehouse else None,
         read_only=bool(asked.is_readonly),
         mysql=bool(asked.endpoints) and asked.endpoints[-1].enabled,
+        routing=asked.routing,
         warehouse_spec=spec | fixed,
     )
 
@@ -252,6 +254,8 @@ def changed_fields(spec: Document, asked: ServiceChange) -> Document:
         found["privateEndpoints"] = private_endpoints_after(spec, entries, ids.remove)
     if asked.endpoints:
         found["mysql"] = asked.endpoints[-1].enabled or None
+    if asked.routing:
+        found["routing"] = asked.routing.value
     return differing_fields(spec, found)
 
 

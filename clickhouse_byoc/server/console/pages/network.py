@@ -15,6 +15,7 @@ from clickhouse_byoc.server.console.pages.submitting import lead_back, submit
 
 router = APIRouter(prefix=SERVICE_PATH + "/network")
 lead_back(router, "/mysql", to="/network")
+lead_back(router, "/routing", to="/network")
 
 
 @router.get("")
@@ -47,4 +48,10 @@ async def change_network(shown: ServicePageDep, form: FormDep) -> Response:
 async def switch_mysql(shown: ServicePageDep, form: FormDep) -> Response:
     endpoint = {"protocol": "mysql", "enabled": form.get("mysql") == "on"}
     send = partial(shown.page.api.patch, shown.api_path, {"endpoints": [endpoint]})
+    return await submit(shown, send, then="/network", or_show=show_network)
+
+
+@router.post("/routing")
+async def change_routing(shown: ServicePageDep, form: FormDep) -> Response:
+    send = partial(shown.page.api.patch, shown.api_path, {"routing": form.get("routing", "")})
     return await submit(shown, send, then="/network", or_show=show_network)
