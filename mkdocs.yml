@@ -74,6 +74,7 @@ nav:
           - Destinations: docs/destinations.md
       - Scale and save:
           - Resizing: docs/resizing.md
+          - Routing: docs/routing.md
           - Autoscaling: docs/autoscaling.md
           - Sleeping services: docs/idling.md
           - Seeding: docs/seeding.md

@@ -8,6 +8,7 @@ import socket
 import tempfile
 import threading
 from contextlib import suppress
+from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
@@ -17,6 +18,7 @@ from benchmarks.activator import BYTES, RUNS, cpu_s
 from benchmarks.measure import in_turn, report_ratio
 from clickhouse_byoc.contract.ingress import DIRECT
 from clickhouse_byoc.contract.ports import HTTP_PORT, HTTPS_PORT
+from clickhouse_byoc.contract.routing import Placement, Routing
 from clickhouse_byoc.ingress.directory import Replica
 from tests.ingress.proxy import DOMAIN, Proxy, running_proxy, service
 
@@ -40,7 +42,8 @@ def main() -> None:
         proxy.updater.services.replicas["a"] = Replica(
             name="a", address=REPLICA, client_service="lake-main", warehouse="lake", serving=True
         )
-        proxy.give(service("main"), addresses={"lake-main": REPLICA})
+        placement = Placement(routing=Routing.CLIENT, slots=("a",))
+        proxy.give(replace(service("main"), placement=placement), addresses={"lake-main": REPLICA})
         print(f"{BYTES >> 20} MiB from a replica to one client:")
         runs = {name: partial(ask, proxy, name, size=BYTES, times=1) for name in WAYS}
         baseline, *subjects = in_turn(runs, runs=RUNS)

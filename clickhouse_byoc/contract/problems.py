@@ -9,6 +9,7 @@ INFORMATIONAL = frozenset(
     {
         "Activated",
         "Asleep",
+        "ClientsMoved",
         "KeeperSized",
         "PackedParts",
         "Progressing",

@@ -91,6 +91,7 @@ class ServiceSettings(TypedDict, total=False):
     tls: ServiceTlsArgsDict | None
     server_config: OwnServerArgsDict | None
     mysql: bool
+    routing: Literal["spread", "client", "single"] | None
     zone_safe_inserts: bool
 
 

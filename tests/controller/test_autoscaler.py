@@ -504,3 +504,37 @@ def test_turning_it_off_takes_the_recommendation_away() -> None:
     scene.person(scaling={"mode": "off"})
     scene.tick()
     assert "recommendation" not in scene.document["status"]
+
+
+def one_busy_replica(**spec: Any) -> Scene:
+    scene = Scene(**spec)
+    scene.load(0.2)
+    scene.prometheus.replica("main", "r0", cpu=lambda minute: 3.8, gib=lambda minute: 4)
+    scene.tick()
+    return scene
+
+
+@pytest.mark.parametrize("routing", ["client", "single"])
+def test_one_busy_replica_gets_larger_but_no_further_replicas(routing: str) -> None:
+    assert one_busy_replica(routing=routing).gib == 32
+    scene = one_busy_replica(routing=routing, **HORIZONTAL)
+    assert (scene.replicas, scene.told["reason"]) == (3, "no_clients_for_more_replicas")
+
+
+@pytest.mark.parametrize(("routing", "replicas"), [("client", 4), ("single", 3)])
+def test_routing_by_client_adds_one_replica_if_all_work(routing: str, replicas: int) -> None:
+    scene = Scene(routing=routing, **HORIZONTAL)
+    scene.load(3.6)
+    scene.tick()
+    assert scene.replicas == replicas
+
+
+def test_idle_replicas_are_reported_without_autoscaling_until_the_load_is_known_to_end() -> None:
+    scene = one_busy_replica(routing="client", scaling={"mode": "off"})
+    scene.load(0.2)
+    scene.prometheus.away = True
+    scene.tick()
+    assert scene.document["status"]["idleReplicas"] == ["r1", "r2"]
+    scene.prometheus.away = False
+    scene.tick()
+    assert "idleReplicas" not in scene.document["status"]

@@ -55,6 +55,8 @@ def replaced(lake: Stage) -> None:
     """All of the new size have served for long enough."""
     lake.edit("main", memory=LARGE)
     lake.run(lambda: len(lake.serving("main")) == 4)
+    old = lake.status("main")["placement"]["slots"]
+    lake.run(lambda: lake.status("main")["placement"]["slots"] != old)
     lake.kube.tick(SOAKED_S)
 
 

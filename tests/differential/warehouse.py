@@ -31,6 +31,7 @@ from tests.stack.operating import (
     is_settled,
     own_controller,
     service,
+    spreading,
 )
 from tests.stack.sql import NAMESPACE, WAREHOUSE, password, service_address
 from tests.stack.sweeps import sweep_now
@@ -176,7 +177,7 @@ class Warehouse:
 @contextmanager
 def warehouse_of(stack: Checkout, log: Path, patience_s: float) -> Iterator[Warehouse]:
     """With a controller whose waits are short."""
-    with own_controller(stack, log, waits_s=WAITS_S) as controller:
+    with spreading(stack, PRIMARY), own_controller(stack, log, waits_s=WAITS_S) as controller:
         yield Warehouse(stack=stack, controller=controller, patience_s=patience_s)
 
 

@@ -32,7 +32,7 @@ from tests.outages.faults import (
 )
 from tests.outages.full_volume import MAY_MOUNT, unmount_deleted_volumes
 from tests.stack.checkout import Checkout
-from tests.stack.operating import WAREHOUSES, service, settle
+from tests.stack.operating import WAREHOUSES, service, settle, spreading
 from tests.stack.sql import NAMESPACE, WAREHOUSE
 
 REQUEST_TIMEOUT_S = 10
@@ -125,6 +125,11 @@ class Incident:
         comes_true(lambda: not self.critical_alerts(), within_s=120)
 
     def play(self) -> Outcome:
+        """The client must also reach the replica that has the fault."""
+        with spreading(self.stack, PRIMARY):
+            return self.play_with_client()
+
+    def play_with_client(self) -> Outcome:
         settle(self.stack, PRIMARY, "reports", within_s=PATIENCE_S)
         warehouse = warehouse_in(self.stack)
         ingress = replace(warehouse.connect(Address.INGRESS), keeps_open=False)

@@ -158,6 +158,8 @@ def is_settled(stack: Checkout, name: str) -> bool:
     status = found.get("status") or {}
     current = status.get("observedGeneration") == found["metadata"]["generation"]
     op = status.get("op") or {}
+    if "move" in status.get("placement", {}):
+        return False
     return bool(current and status.get("phase") == "Running" and op.get("state") == "Done")
 
 
@@ -167,6 +169,17 @@ def settle(stack: Checkout, *names: str, within_s: float = 120) -> None:
         within_s=within_s,
         what=f"{', '.join(names)} running as wanted",
     )
+
+
+@contextmanager
+def spreading(stack: Checkout, name: str) -> Iterator[None]:
+    """All clients of a test have one address, so they would otherwise reach only one replica."""
+    before = service(stack, name)["spec"].get("routing")
+    stack.byoc("service", "routing", name, "spread").ok()
+    try:
+        yield
+    finally:
+        edit_service(stack, name, routing=before)
 
 
 def rids(stack: Checkout, name: str) -> set[str]:

@@ -18,6 +18,7 @@ from clickhouse_byoc.controller.kubernetes.client import RESOURCES, SERVICE
 from clickhouse_byoc.local.pki import INGRESS_DOMAIN
 from tests.stack.checkout import Checkout
 from tests.stack.clients import Caller, resolved
+from tests.stack.operating import settle, spreading
 from tests.stack.sql import NAMESPACE, WAREHOUSE, password
 from tests.waiting import wait_for
 
@@ -60,6 +61,14 @@ def test_both_protocols_answer_by_name(visitor: Caller) -> None:
     assert asyncio.run(visitor.native()) == "pong"
 
 
+@pytest.fixture
+def spreading_primary(stack: Checkout) -> Iterator[None]:
+    with spreading(stack, "primary"):
+        yield
+    settle(stack, "primary")
+
+
+@pytest.mark.usefixtures("spreading_primary")
 def test_sessions_keep_their_replica_and_schemas_are_translated(
     stack: Checkout, visitor: Caller
 ) -> None:

@@ -30,6 +30,7 @@ def is_running(view: ServiceView | None) -> bool:
         view is not None
         and view.current
         and view.phase == "Running"
+        and not view.clients_moving
         and view.ready_replicas == view.wanted_replicas
         and (view.operation is None or view.operation.state in SETTLED_STEPS)
     )

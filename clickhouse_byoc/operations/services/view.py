@@ -46,6 +46,7 @@ class ServiceView:
     routing: Routing = Routing.SPREAD
     routing_in_effect: Routing = Routing.SPREAD
     """This differs from `routing` until the clients have moved."""
+    clients_moving: bool = False
     endpoints: tuple[EndpointStatus, ...] = ()
     operation: OperationStatus | None = None
     replicas: tuple[ReplicaStatus, ...] = ()
@@ -93,6 +94,7 @@ def service_view(document: ReadOnlyDocument) -> ServiceView:
         created_at=parse_optional_timestamp(document["metadata"].get("creationTimestamp")),
         routing=service.routing,
         routing_in_effect=status.placement.routing if status.placement else Routing.SPREAD,
+        clients_moving=bool(status.placement and status.placement.move),
         endpoints=status.endpoints,
         operation=status.op,
         replicas=status.replicas,
