@@ -53,6 +53,12 @@ def sources_of(seen: ObservedReplicas, placement: Placement) -> list[ReplicaSeen
     return [r for r in seen.replicas if r.rid in losing]
 
 
+def targets_of(placement: Placement) -> list[str]:
+    """Returns the replicas that may gain clients in the move."""
+    assert placement.move is not None
+    return sorted({rid for slot, rid in enumerate(placement.move.slots) if placement.moves(slot)})
+
+
 def why_not_ready(seen: ObservedReplicas, target: ReplicaSeen, sources: list[ReplicaSeen]) -> str:
     """Describes what the probes show the target to lack; empty if nothing."""
     if (lag := describe_lag(target, seen.limits)) or target.probe is None:

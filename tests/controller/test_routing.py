@@ -127,6 +127,13 @@ def test_a_failure_moves_only_the_clients_of_that_replica() -> None:
     assert lake.databases.disconnected == [B, A]
 
 
+def test_an_evicted_replica_closes_its_connections_at_once(lake: Stage) -> None:
+    pod = lake.kube.present("Pod", "clickhouse", f"lake-main-{B}-0")
+    pod["metadata"]["deletionTimestamp"] = lake.kube.now.isoformat()
+    lake.one_round()
+    assert lake.databases.disconnected == [B]
+
+
 def test_clients_that_wake_a_service_share_a_replica_until_queries_compete() -> None:
     lake = fall_asleep(running(routing="client", idle=IDLE))
     ask(lake, WAKE)

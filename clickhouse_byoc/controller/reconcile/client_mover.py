@@ -19,7 +19,13 @@ from clickhouse_byoc.contract.routing import (
     with_substitutes,
 )
 from clickhouse_byoc.controller.reconcile.step_context import StepContext, login_of
-from clickhouse_byoc.scaling.placement import gets_clients, sources_of, wanted_slots, why_not_ready
+from clickhouse_byoc.scaling.placement import (
+    gets_clients,
+    sources_of,
+    targets_of,
+    wanted_slots,
+    why_not_ready,
+)
 from clickhouse_byoc.scaling.replicas import ObservedReplicas, PodPhase, ReplicaSeen
 from clickhouse_byoc.scaling.selection import rids
 
@@ -89,8 +95,7 @@ class ClientMover:
         """Clients are not held for a move that is bound to fail."""
         slots = with_substitutes(placement.slots, self.serving)
         if slots != placement.slots:
-            move = Move(routing=placement.routing, slots=slots, since=self.clock())
-            return replace(placement, move=move)
+            return self.fail_over(placement, slots)
         routing = self.context.service.routing
         slots = wanted_slots(self.seen, placement, routing)
         if (routing, slots) == (placement.routing, placement.slots):
@@ -103,18 +108,26 @@ class ClientMover:
             return self.postpone(placement, obstacle, RETRY_CHECK)
         return replace(placement, move=replace(move, since=self.clock()))
 
+    def fail_over(self, placement: Placement, slots: tuple[str, ...]) -> Placement:
+        """An evicted pod has only seconds to pass on its last rows, so its writes end at once."""
+        move = Move(routing=placement.routing, slots=slots, since=self.clock())
+        placement = replace(placement, move=move)
+        if all(r.pod is PodPhase.ENDING for r in sources_of(self.seen, placement)):
+            return self.disconnect(self.order_disconnect(placement, move))
+        return placement
+
+    def order_disconnect(self, placement: Placement, move: Move) -> Placement:
+        due = {*placement.to_disconnect, *rids(sources_of(self.seen, placement))}
+        move = replace(move, disconnected_at=self.clock())
+        return replace(placement, move=move, to_disconnect=tuple(sorted(due)))
+
     def proceed(self, placement: Placement, move: Move) -> Placement:
         if not set(move.slots) <= set(self.serving):
             return self.begin(replace(placement, move=None))
         if self.clock() - move.since < INGRESS_DELAY:
             return placement
-        sources = sources_of(self.seen, placement)
         if move.disconnected_at is None:
-            return replace(
-                placement,
-                move=replace(move, disconnected_at=self.clock()),
-                to_disconnect=tuple(sorted({*placement.to_disconnect, *rids(sources)})),
-            )
+            return self.order_disconnect(placement, move)
         obstacle = self.catch_up(placement, move, move.disconnected_at + STAGE_INTERVAL)
         paused = self.clock() - move.since
         if paused > MAX_MOVE:
@@ -147,7 +160,7 @@ class ClientMover:
                     starts = [start for start in starts if start > move.since - LONG_WRITE]
                 if any(start <= writes_before for start in starts):
                     return f"a write is still running on replica {source.rid}"
-            for rid in sorted(set(move.slots)):
+            for rid in targets_of(placement):
                 if lack := why_not_ready(self.seen, context.replicas[rid], sources):
                     return lack
                 others = [context.peer(r.rid) for r in sources if r.rid != rid and r.probe]
