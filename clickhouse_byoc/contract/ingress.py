@@ -120,6 +120,8 @@ CLIENT_HEADER = "x-byoc-client"
 """Tells the translator the address of the client."""
 HELPER_QUERY = "byoc-ingress-"
 """Prefix of the ids of the translator's own queries."""
+WAITING_COMMENT = "-- the statement waits for replication"
+"""Ends the queries that stand in for a statement between its steps."""
 MARK_HEADER = b"referer"
 """Has the same value in all requests for one translated statement."""
 MAX_HEADER_BYTES = 256 * 1024

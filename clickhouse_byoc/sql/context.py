@@ -19,7 +19,7 @@ SETTINGS = (
 DROP_LIMIT = "max_table_size_to_drop"
 QUESTION_SETTINGS = (*SETTINGS, DROP_LIMIT, "database", "profile", "compatibility", "dialect")
 FACTS = (
-    b"[[currentDatabase(), displayName()], currentRoles(), defaultRoles(),"
+    b"[[currentDatabase(), currentUser(), displayName()], currentRoles(), defaultRoles(),"
     b" groupArrayIf(name, engine != 'Replicated'), [%s]]"
     % b", ".join(b"toString(getSetting('%s'))" % name.encode() for name in SETTINGS)
 )
@@ -44,6 +44,7 @@ class Table:
 @dataclass(frozen=True, kw_only=True)
 class Context:
     database: str
+    user: str
     replica: str
     """The server's display name."""
     roles: Sequence[str]
@@ -84,9 +85,10 @@ def carries_to_questions(name: str) -> bool:
 def read_context() -> Steps[Context]:
     """As the first request of a statement, it also checks the login."""
     match (yield from select(FACTS, b"system.databases")):
-        case [[database, replica], roles, default_roles, local, values]:
+        case [[database, user, replica], roles, default_roles, local, values]:
             return Context(
                 database=database,
+                user=user,
                 replica=replica,
                 roles=[] if roles == default_roles else roles,
                 local_databases=local,

@@ -14,6 +14,7 @@ from types import FunctionType
 from clickhouse_byoc.ingress.translator import native_protocol as protocol
 from clickhouse_byoc.ingress.translator.http_session import HttpSession
 from clickhouse_byoc.ingress.translator.native_connections import Connection
+from clickhouse_byoc.ingress.translator.native_link import Link
 from clickhouse_byoc.ingress.translator.native_protocol import PacketReader, Query, Setting, string
 from clickhouse_byoc.ingress.translator.native_session import NativeSession
 from clickhouse_byoc.ingress.translator.resources import Memory
@@ -82,6 +83,15 @@ def check_rewriting(text: bytes) -> None:
     assert post(FakeReplica(KNOWN), text).startswith(b"HTTP/1.1 ")
 
 
+def link_to(answers: bytes) -> Link:
+    return Link(
+        address="a.invalid",
+        reader=stream_of(answers),
+        writer=FakeWriter(),
+        revision=protocol.REVISION,
+    )
+
+
 def check_requests(content: bytes) -> None:
     """Up to a statement for the translator, the replica gets exactly what the client has sent."""
 
@@ -94,19 +104,19 @@ def check_requests(content: bytes) -> None:
             memory=Memory(),
             source="",
             packets=PacketReader(stream_of(content), 1 << 20),
-            from_server=stream_of(b""),
+            link=link_to(b""),
             to_client=FakeWriter(),
-            to_server=FakeWriter(),
-            revision=protocol.REVISION,
         )
         with (
-            suppress(protocol.ProtocolError, asyncio.IncompleteReadError, StepError),
+            suppress(
+                protocol.ProtocolError, asyncio.IncompleteReadError, StepError, ConnectionError
+            ),
             connection.memory.open_share("") as share,
         ):
             try:
                 query, text = await connection.forward_requests(share)
             finally:
-                assert content.startswith(connection.to_server.start)
+                assert content.startswith(connection.link.writer.start)
             again = PacketReader(stream_of(query.encode(text)[1:]), 1 << 20)
             assert await protocol.read_query(again, query.revision) == query
             await connection.serve_query(query, text, share)
@@ -119,11 +129,9 @@ def check_answers(content: bytes) -> None:
 
     async def send() -> None:
         session = NativeSession(
-            address="a.invalid",
             query=replace(QUERY, compressed=content[:1] == b"\1"),
             empty_block=b"",
-            from_server=stream_of(content[1:]),
-            to_server=FakeWriter(),
+            link=link_to(content[1:]),
             to_client=FakeWriter(),
         )
         answer = await session.send(Form(b"DROP TABLE t"))

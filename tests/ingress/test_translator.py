@@ -15,7 +15,7 @@ import zstandard
 
 from clickhouse_byoc.contract.ingress import IngressFiles
 from clickhouse_byoc.ingress.directory import Replica
-from clickhouse_byoc.ingress.translator import native_connections
+from clickhouse_byoc.ingress.translator import native_connections, native_link
 from clickhouse_byoc.ingress.translator import native_protocol as protocol
 from clickhouse_byoc.ingress.translator.attaching import (
     check_attached,
@@ -77,7 +77,7 @@ def test_nothing_is_logged_if_a_native_client_closes_while_the_translator_stops(
 
     async def connect_and_close(path: str) -> None:
         server = await asyncio.start_server(replica, "127.0.0.1", 0)
-        monkeypatch.setattr(native_connections, "TCP_PORT", server.sockets[0].getsockname()[1])
+        monkeypatch.setattr(native_link, "TCP_PORT", server.sockets[0].getsockname()[1])
         serve = partial(Translator(IngressFiles()).serve, native_connections.serve_native)
         translator = await asyncio.start_unix_server(serve, path)
         reader, writer = await asyncio.open_unix_connection(path)

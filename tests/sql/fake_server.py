@@ -10,7 +10,13 @@ from clickhouse_byoc.sql.limits import parse_within_limits
 from clickhouse_byoc.sql.steps import plan_statement
 
 CHANGES = re.compile(rb"CREATE|ALTER|DROP|RENAME|EXCHANGE|TRUNCATE|INSERT|DELETE")
-CONTEXT = [["shop", "a"], [], [], ["system", "local"], ["1", "0", "1", "0", "180", "true", "false"]]
+CONTEXT = [
+    ["shop", "ada", "a"],
+    [],
+    [],
+    ["system", "local"],
+    ["1", "0", "1", "0", "180", "true", "false"],
+]
 ANSWERS = {
     rb"^SELECT toJSONString\(\[\[currentDatabase": CONTEXT,
     rb"^CHECK GRANT|^EXISTS": 1,

@@ -14,6 +14,7 @@ import httpx
 
 from clickhouse_byoc.cli.errors import CliError
 from clickhouse_byoc.cli.output import pluralize, say
+from clickhouse_byoc.common.lines import stream_lines
 from clickhouse_byoc.operations.durations import duration
 from clickhouse_byoc.operations.sql.target import Target
 
@@ -119,7 +120,7 @@ def print_answer(response: httpx.Response, *, table: bool) -> int | None:
 
     from clickhouse_byoc.cli.sql.rows import print_rows
 
-    return print_rows(response.iter_lines(), Console(highlight=False))
+    return print_rows(stream_lines(response.iter_text()), Console(highlight=False))
 
 
 def copy(response: httpx.Response) -> None:

@@ -10,6 +10,7 @@ from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import Protocol
 
+from clickhouse_byoc.contract.ingress import WAITING_COMMENT
 from clickhouse_byoc.ingress.directory import Directory, Replica
 from clickhouse_byoc.ingress.translator.answers import Answer, no_answer
 from clickhouse_byoc.ingress.translator.http_session import CONNECT_TIMEOUT_S, HttpSession
@@ -160,7 +161,7 @@ class Client:
         """Sleeps on the server, under the statement's id. So its session does not expire, and KILL
         QUERY finds it. If the session is lost, the next step fails."""
         self.check_cancel()
-        text = b"SELECT sleep(%g) -- the statement waits for replication" % seconds
+        text = f"SELECT sleep({seconds}) {WAITING_COMMENT}".encode()
         end_s = time.monotonic() + seconds
         answer = await self.watch(self.session.send(Record(text, {"log_queries": "0"})))
         if answer.code == CANCELLED.code:

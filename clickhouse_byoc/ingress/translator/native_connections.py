@@ -11,20 +11,20 @@ import base64
 import ipaddress
 import uuid
 from collections.abc import AsyncIterator, Coroutine
-from contextlib import asynccontextmanager, closing, suppress
+from contextlib import asynccontextmanager, suppress
 from dataclasses import dataclass, replace
 from typing import Any
 
 import httpx
 
-from clickhouse_byoc.contract.ports import TCP_PORT
 from clickhouse_byoc.ingress.directory import Directory
 from clickhouse_byoc.ingress.translator import native_protocol as protocol
-from clickhouse_byoc.ingress.translator.answers import Answer
+from clickhouse_byoc.ingress.translator.answers import Answer, no_answer
 from clickhouse_byoc.ingress.translator.client import log_in
 from clickhouse_byoc.ingress.translator.execution import execute, prepare_query
-from clickhouse_byoc.ingress.translator.http_session import CONNECT_TIMEOUT_S, HttpSession, Pairs
+from clickhouse_byoc.ingress.translator.http_session import HttpSession, Pairs
 from clickhouse_byoc.ingress.translator.keep_alive import with_keep_alive
+from clickhouse_byoc.ingress.translator.native_link import MAX_HELLO_BYTES, Link, connect
 from clickhouse_byoc.ingress.translator.native_protocol import PacketReader, ProtocolError, Query
 from clickhouse_byoc.ingress.translator.native_session import NativeSession
 from clickhouse_byoc.ingress.translator.resources import Memory, Share
@@ -41,7 +41,6 @@ from clickhouse_byoc.sql.statement import first_word, unquote
 KEEP_ALIVE_S = 5
 READ_TIMEOUT_S = 60
 """For the rest of a request that has begun."""
-MAX_HELLO_BYTES = 16 << 10
 
 
 async def serve_native(
@@ -52,23 +51,22 @@ async def serve_native(
     memory: Memory | None = None,
 ) -> None:
     source, address = map(plain_address, (await reader.readline()).split()[2:4])  # PROXY TCP4 ...
-    async with asyncio.timeout(CONNECT_TIMEOUT_S):
-        answers, server = await asyncio.open_connection(
-            address, TCP_PORT, limit=protocol.CHUNK_BYTES
-        )
-    with closing(server):
+    answers, server = await connect(address)
+    link = Link(address=address, reader=answers, writer=server)
+    try:
         connection = Connection(
             http=HttpSession(transport=transport, address=address, headers=(), parameters=()),
             directory=directory,
             memory=memory or Memory(),
             source=source,
             packets=PacketReader(reader, MAX_HELLO_BYTES),
-            from_server=answers,
+            link=link,
             to_client=writer,
-            to_server=server,
         )
         if await connection.greet():
             await connection.serve()
+    finally:
+        link.writer.close()
 
 
 def plain_address(text: bytes) -> str:
@@ -107,10 +105,8 @@ class Connection:
     memory: Memory
     source: str
     packets: PacketReader
-    from_server: asyncio.StreamReader
+    link: Link
     to_client: asyncio.StreamWriter
-    to_server: asyncio.StreamWriter
-    revision: int = 0
     has_cancelled: bool = False
     """The client has cancelled its statement itself, rather than by KILL QUERY."""
 
@@ -119,29 +115,31 @@ class Connection:
         async with asyncio.timeout(READ_TIMEOUT_S):
             if await self.packets.number() != protocol.HELLO:
                 raise ProtocolError("the client does not speak the native protocol")
-            hello, self.revision = await protocol.read_version(self.packets)
+            hello, self.link.revision = await protocol.read_version(self.packets)
             _, user, password = [await self.packets.string() for _ in range(3)]
-        self.to_server.write(hello + self.packets.take())
-        answers = PacketReader(self.from_server, MAX_HELLO_BYTES)
+        self.link.hello = hello + self.packets.take()
+        self.link.writer.write(self.link.hello)
+        answers = PacketReader(self.link.reader, MAX_HELLO_BYTES)
         async with asyncio.timeout(QUESTION_TIMEOUT_S):
             if await answers.number() != protocol.HELLO:
                 self.to_client.write(answers.take())
-                await forward(self.from_server, self.to_client)
+                await forward(self.link.reader, self.to_client)
                 return False
             self.to_client.write((await protocol.read_version(answers))[0])
         self.http.headers = login_headers(user or b"default", password)
-        self.packets.max_bytes = 2 * MAX_STATEMENT_BYTES
         return True
 
     async def serve(self) -> None:
         """A client sends a query only after the last one has ended, so no answer is cut in two."""
-        has_addendum, has_blocks = self.revision >= protocol.WITH_ADDENDUM, False
+        has_addendum, has_blocks = self.link.revision >= protocol.WITH_ADDENDUM, False
         try:
             while True:
                 with self.memory.open_share(self.source) as share:
                     async with in_background(self.forward_answers()):
                         if has_addendum:
                             self.http.parameters = [(b"quota_key", await self.packets.string())]
+                            self.link.addendum = bytes(self.packets.read)
+                        self.packets.max_bytes = 2 * MAX_STATEMENT_BYTES
                         if has_blocks:
                             await self.forward_blocks()
                         query, text = await self.forward_requests(share)
@@ -153,7 +151,7 @@ class Connection:
 
     async def forward_answers(self) -> None:
         with suppress(OSError):
-            await forward(self.from_server, self.to_client)
+            await forward(self.link.reader, self.to_client)
         self.to_client.close()
 
     async def forward_requests(self, share: Share) -> tuple[Query, bytes]:
@@ -163,24 +161,27 @@ class Connection:
             share.reserve(size) if size > MAX_HELLO_BYTES + STATEMENT_START_BYTES else None
         )
         while True:
-            self.to_server.write(packets.take())
-            await self.to_server.drain()
+            self.link.writer.write(packets.take())
+            await self.link.writer.drain()
             kind = await packets.number()
+            if self.link.was_reopened and kind in (protocol.QUERY, protocol.PING):
+                raise ConnectionResetError  # the client has another replica by now
             if kind in (protocol.CANCEL, protocol.PING):
                 continue
             if kind == protocol.QUERY:
                 async with asyncio.timeout(READ_TIMEOUT_S):
                     query, size = (
-                        await protocol.read_query(packets, self.revision),
+                        await protocol.read_query(packets, self.link.revision),
                         await packets.number(),
                     )
                     text = await packets.read_bytes(min(size, STATEMENT_START_BYTES))
+                    self.link.remember(text)
                     if needs_translator(text):
                         check_size(size)
                         return query, text + await packets.read_bytes(size - len(text))
                 for left in range(size - len(text), 0, -STATEMENT_START_BYTES):
-                    self.to_server.write(packets.take())
-                    await self.to_server.drain()
+                    self.link.writer.write(packets.take())
+                    await self.link.writer.drain()
                     await packets.read_bytes(min(left, STATEMENT_START_BYTES))
                 packets.read += await packets.stream.read(protocol.CHUNK_BYTES)
             await self.forward_blocks()
@@ -188,8 +189,8 @@ class Connection:
     async def forward_blocks(self) -> None:
         chunk, tail, kept = self.packets.take(), b"", -protocol.MAX_EMPTY_BLOCK_BYTES
         while chunk:
-            self.to_server.write(chunk)
-            await self.to_server.drain()
+            self.link.writer.write(chunk)
+            await self.link.writer.drain()
             tail = (tail + chunk[kept:])[kept:]
             if protocol.ENDS_WITH_EMPTY_BLOCK.search(tail):
                 return
@@ -198,29 +199,27 @@ class Connection:
     async def serve_query(self, query: Query, text: bytes, share: Share) -> bool:
         """Returns whether external tables follow, which are still to be forwarded."""
         async with asyncio.timeout(READ_TIMEOUT_S):
-            if self.revision >= protocol.WITH_PARAMETERS:
-                parameters = await protocol.read_settings(self.packets, self.revision)
+            if self.link.revision >= protocol.WITH_PARAMETERS:
+                parameters = await protocol.read_settings(self.packets, self.link.revision)
                 query = replace(query, parameters=parameters)
             share.reserve(len(self.packets.read))
             self.packets.read.clear()
             is_whole = await protocol.read_empty_block(self.packets, compressed=query.compressed)
         session = NativeSession(
-            address=self.http.address,
+            link=self.link,
             query=replace(query, id=query.id or str(uuid.uuid4()).encode()),
             empty_block=self.packets.take() if is_whole else b"",
-            from_server=self.from_server,
-            to_server=self.to_server,
             to_client=self.to_client,
         )
         self.has_cancelled = False
-        cancel, sign = asyncio.Event(), protocol.no_progress(self.revision)
+        cancel, sign = asyncio.Event(), protocol.no_progress(self.link.revision)
         async with in_background(self.await_cancel(cancel) if is_whole else asyncio.sleep(0)):
             work = self.run(session, text, share, cancel)
             result = await with_keep_alive(work, self.to_client, sign, KEEP_ALIVE_S)
-        if isinstance(result, bytes) and (cancel.is_set() or session.is_broken):
+        if isinstance(result, bytes) and cancel.is_set():
             result = Answer.of(CANCELLED)
         if isinstance(result, bytes):
-            self.to_server.write(result + session.empty_block)
+            self.link.writer.write(result + session.empty_block)
             return not is_whole
         if not is_whole:
             raise StepError(result.reply)
@@ -228,8 +227,8 @@ class Connection:
         self.to_client.write(
             packet_for(Answer() if was_cancelled else result)
         )  # as the server does
-        if session.is_broken:
-            raise ProtocolError("the connection to the replica was lost")
+        if session.is_broken or self.link.was_reopened:
+            raise ConnectionResetError
         return False
 
     async def await_cancel(self, cancel: asyncio.Event) -> None:
@@ -252,12 +251,15 @@ class Connection:
             is_read = first_word(text) == b"SELECT" and not session.is_broken
             return query.encode(text) if is_read else client
         client = replace(client, cancel=cancel)
+        session.context, self.link.address = client.context, client.replica.address
         try:
             if session.empty_block and first_word(text) in TRANSLATED_VERBS:
                 return await execute(client, text)
             shown = await prepare_query(client, text)
         except StepError as error:
             return Answer.of(error.reply)
+        if await client.watch(session.ensure_open()) is not True:
+            return no_answer(self.link.address, "it was closed, and the statement has not run")
         return query.encode(shown, client.trail.mark.encode() if shown != text else b"")
 
 

@@ -9,24 +9,38 @@ from __future__ import annotations
 import asyncio
 import re
 import struct
+from contextlib import suppress
 from dataclasses import dataclass, replace
 
 from clickhouse_byoc.ingress.translator import native_protocol as protocol
 from clickhouse_byoc.ingress.translator.answers import MAX_ANSWER_BYTES, Answer, no_answer
+from clickhouse_byoc.ingress.translator.client import drive
 from clickhouse_byoc.ingress.translator.compression import (
     CHECKSUM_BYTES,
     FRAME_HEADER,
     OWN_FRAMES,
     decompress,
 )
+from clickhouse_byoc.ingress.translator.native_link import Link
 from clickhouse_byoc.ingress.translator.native_protocol import (
     PacketReader,
     ProtocolError,
     Query,
     Setting,
 )
-from clickhouse_byoc.sql.context import carries_to_questions
-from clickhouse_byoc.sql.forms import CANCELLED, WHOLE_ANSWER, Copy, Form, Question, Record, Reply
+from clickhouse_byoc.sql.context import Context, backquote, carries_to_questions, read_context
+from clickhouse_byoc.sql.forms import (
+    CANCELLED,
+    WHOLE_ANSWER,
+    Copy,
+    Form,
+    Question,
+    Record,
+    Reply,
+    StepError,
+    Steps,
+    run,
+)
 from clickhouse_byoc.sql.typed_text import helper_id
 
 DATA, PROFILE_INFO, TOTALS, EXTREMES, LOG, TABLE_COLUMNS, EVENTS, TIME_ZONE = (
@@ -45,18 +59,18 @@ WITH_CUSTOM_SERIALIZATION = 54454
 FIXED_WIDTH = re.compile(rb"(?:U?Int|Float|Enum|DateTime)(8|16|32|64)\b|DateTime\b")
 MAX_PACKET_BYTES = 4 * MAX_ANSWER_BYTES
 """The syntax tree of a statement is longer than its text."""
+CONNECTION_ERRORS = (OSError, asyncio.IncompleteReadError, ProtocolError)
 ANY_ENGINE = {"database_replicated_allow_only_replicated_engine": "0"}
 
 
 @dataclass(kw_only=True)
 class NativeSession:
-    address: str
+    link: Link
     query: Query
     empty_block: bytes
     """As the client has sent it, so with its compression."""
-    from_server: asyncio.StreamReader
-    to_server: asyncio.StreamWriter
     to_client: asyncio.StreamWriter
+    context: Context | None = None
     is_broken: bool = False
     """An answer was not read to its end, so the connection cannot be used again."""
 
@@ -68,17 +82,44 @@ class NativeSession:
             if not exists.ok:
                 return exists
             form = replace(form, settings={**form.settings, **ANY_ENGINE})
-        if self.is_broken:
-            return no_answer(self.address, "it was closed")
+        if not await self.ensure_open():
+            return no_answer(self.link.address, "it was closed")
+        return await self.exchange(form, mark, cancel)
+
+    async def ensure_open(self) -> bool:
+        """A new connection serves only if the server reports the same context on it."""
+        if self.is_broken or self.context is None:
+            return not self.is_broken
+        context, assignments, is_same = self.context, self.link.assignments, False
+        self.is_broken = True  # also if the caller stops waiting
+
+        def restore() -> Steps[bool]:
+            for text in (*(assignments or ()), b"USE " + backquote(context.database)):
+                yield from run(Question(text))
+            return (yield from read_context()) == context
+
+        async def reply_to(form: Form) -> Reply:
+            return (await self.exchange(form, "", None)).reply
+
+        if await self.link.is_open():
+            is_same = True
+        elif assignments is not None:
+            with suppress(*CONNECTION_ERRORS, StepError):
+                await self.link.reopen()
+                is_same = await drive(restore(), reply_to)
+        self.is_broken = not is_same
+        return is_same
+
+    async def exchange(self, form: Form, mark: str, cancel: asyncio.Event | None) -> Answer:
         query = self.query_for(form)
         self.is_broken = True
         block = self.empty_block if query.compressed else protocol.PLAIN_EMPTY_BLOCK
-        self.to_server.write(query.encode(form.text, mark.encode()) + block)
+        self.link.writer.write(query.encode(form.text, mark.encode()) + block)
         passing = asyncio.create_task(self.pass_on(cancel or asyncio.Event()))
         try:
             answer = await self.read_answer(form, query)
-        except (OSError, asyncio.IncompleteReadError, ProtocolError) as error:
-            return no_answer(self.address, type(error).__name__)
+        except CONNECTION_ERRORS as error:
+            return no_answer(self.link.address, type(error).__name__)
         finally:
             passing.cancel()
         self.is_broken = False
@@ -87,7 +128,7 @@ class NativeSession:
 
     async def pass_on(self, cancel: asyncio.Event) -> None:
         await cancel.wait()
-        self.to_server.write(protocol.number(protocol.CANCEL))
+        self.link.writer.write(protocol.number(protocol.CANCEL))
 
     def query_for(self, form: Form) -> Query:
         query, chosen = self.query, dict(form.settings)
@@ -108,7 +149,7 @@ class NativeSession:
 
     async def read_answer(self, form: Form, query: Query) -> Answer:
         """The client gets the progress, logs and results of its own statement as they arrive."""
-        packets, value = PacketReader(self.from_server, MAX_PACKET_BYTES), b""
+        packets, value = PacketReader(self.link.reader, MAX_PACKET_BYTES), b""
         while (kind := await packets.number()) != protocol.END_OF_STREAM:
             if kind == protocol.EXCEPTION:
                 return Answer.of(await read_exception(packets))

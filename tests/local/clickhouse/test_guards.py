@@ -10,6 +10,7 @@ import secrets
 import time
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
+from datetime import timedelta
 
 import httpx
 import pytest
@@ -18,11 +19,14 @@ from clickhouse_driver.errors import ServerException
 from clickhouse_byoc.cli.errors import CliError
 from clickhouse_byoc.cli.sql.request import Request
 from clickhouse_byoc.cli.sql.session import send_replicating
+from clickhouse_byoc.controller.clickhouse.client_moves import close_connections, running_writes
+from clickhouse_byoc.controller.clickhouse.sql_client import HttpSql
+from clickhouse_byoc.controller.cluster import Login, Peer
 from clickhouse_byoc.operations.sql.target import Target
 from clickhouse_byoc.sql import sources
 from tests.ingress.fake_replica import own_frame
 from tests.local.clickhouse.ingress import running_ingress
-from tests.local.clickhouse.processes import DEFAULT_PASSWORD, QueryError
+from tests.local.clickhouse.processes import DEFAULT_PASSWORD, OPERATOR_PASSWORD, QueryError
 from tests.local.clickhouse.product_warehouse import SERVICES, product_warehouse
 from tests.sql.inserts import COPIES, OWN_ROWS
 from tests.waiting import wait_for
@@ -334,6 +338,34 @@ def test_native_statements_keep_what_only_their_connection_has(lab):
     [frozen] = sql("ALTER TABLE t FREEZE SETTINGS alter_partition_verbose_result = 1")
     assert "all_0_0_0" in frozen
     assert sql("SELECT system.replicas.total_replicas FROM system.replicas LIMIT 1") == [(2,)]
+
+
+@pytest.mark.parametrize(
+    ("earlier", "text", "rows"),
+    [
+        ("SET join_use_nulls = 1", "INSERT INTO t (id)", "[1,8]"),
+        ("SET join_use_nulls = 1", "REPLACE TABLE t ORDER BY id AS", "[8]"),
+        ("CREATE TEMPORARY TABLE t (id UInt64)", "INSERT INTO t (id)", "[1]"),
+    ],
+)
+def test_a_statement_outlasts_a_move_of_clients_only_in_the_same_context(lab, earlier, text, rows):
+    sql, peer = (
+        lab.ingress.native().execute,
+        Peer(rid="a", service="main", address=lab.ingress.servers["a"].address),
+    )
+    controller = (HttpSql(), Login(user="byoc_operator", password=OPERATOR_PASSWORD), peer)
+    sql(f"USE {lab.db}")
+    sql(earlier)
+    lab.hold_back_row()
+    running = lab.threads.submit(sql, f"{text} SELECT id + getSetting('join_use_nulls') id FROM s")
+    wait_for(
+        lambda: timedelta(minutes=1) in running_writes(*controller), within_s=30, what="a wait"
+    )
+    close_connections(*controller)
+    lab.on("a", "SYSTEM START FETCHES s")
+    assert bool(running.exception()) == (rows == "[1]")
+    assert lab.sql("SELECT arraySort(groupArray(id)) FROM t") == rows
+    assert sql("SELECT getSetting('join_use_nulls')") == [(False,)]  # on a new connection
 
 
 def test_a_table_from_a_query_reports_its_rows(lab):
