@@ -62,6 +62,7 @@ nav:
           - Warehouses and services: docs/warehouses.md
           - SQL from the command line: docs/sql.md
           - Clients and tools: docs/clients.md
+          - Translated statements: docs/translation.md
           - The MySQL interface: docs/mysql.md
           - Database users: docs/users.md
           - Slow and running queries: docs/queries.md

@@ -1,5 +1,5 @@
 """What reading and routing each HTTP request costs, against forwarding the same TLS connection
-unread, as the name SERVICE-direct does."""
+unread, as the name SERVICE-direct does. Then what translation costs, on genuine servers."""
 
 from __future__ import annotations
 
@@ -16,6 +16,7 @@ import psutil
 
 from benchmarks.activator import BYTES, RUNS, cpu_s
 from benchmarks.measure import in_turn, report_ratio
+from benchmarks.translation import measure_translation
 from clickhouse_byoc.contract.ingress import DIRECT
 from clickhouse_byoc.contract.ports import HTTP_PORT, HTTPS_PORT
 from clickhouse_byoc.contract.routing import Placement, Routing
@@ -27,6 +28,7 @@ ROUND_TRIPS = 2000
 THROUGHPUT_GOAL, LATENCY_GOAL_US = 1.25, 1000
 CHUNK = b"x" * (1 << 18)
 QUERY = b"SELECT count() FROM visits WHERE day = today()"
+INSERT = b"INSERT INTO visits (day, page, hits) VALUES (today(), '/', 1)"
 WAYS = {
     "unread": (f"main{DIRECT}", ""),
     "routed": ("main", "session_id=one"),
@@ -35,6 +37,11 @@ WAYS = {
 
 
 def main() -> None:
+    measure_routing()
+    measure_translation()
+
+
+def measure_routing() -> None:
     listener = socket.create_server((REPLICA, HTTP_PORT))
     multiprocessing.get_context("fork").Process(target=serve, args=(listener,), daemon=True).start()
     with tempfile.TemporaryDirectory() as folder, running_proxy(Path(folder)) as proxy:
@@ -54,26 +61,31 @@ def main() -> None:
             run()
             spent_s = cpu_s(psutil.Process(proxy.process.pid)) - before_s
             print(f"{name:<34} {spent_s / (BYTES / 1e9):8.2f} s of the proxy's CPU for each GB")
-        print(f"{ROUND_TRIPS} small queries, one after the other, on one connection:")
-        runs = {name: partial(ask, proxy, name, size=2, times=ROUND_TRIPS) for name in WAYS}
-        baseline, *subjects = in_turn(runs, runs=RUNS)
-        print(baseline)
-        for subject in subjects:
-            more_us = (subject.median_s - baseline.median_s) / ROUND_TRIPS * 1e6
-            print(subject)
-            print(
-                f"ratio {subject.median_s / baseline.median_s:.2f},"
-                f" {more_us:.0f} us more for each (goal: at most {LATENCY_GOAL_US})"
-            )
+        measure_latency(proxy, "queries", QUERY)
+        measure_latency(proxy, "inserts", INSERT)
 
 
-def ask(proxy: Proxy, way: str, *, size: int, times: int) -> None:
+def measure_latency(proxy: Proxy, kind: str, text: bytes) -> None:
+    print(f"{ROUND_TRIPS} small {kind}, one after the other, on one connection:")
+    runs = {name: partial(ask, proxy, name, size=2, times=ROUND_TRIPS, text=text) for name in WAYS}
+    baseline, *subjects = in_turn(runs, runs=RUNS)
+    print(baseline)
+    for subject in subjects:
+        more_us = (subject.median_s - baseline.median_s) / ROUND_TRIPS * 1e6
+        print(subject)
+        print(
+            f"ratio {subject.median_s / baseline.median_s:.2f},"
+            f" {more_us:.0f} us more for each (goal: at most {LATENCY_GOAL_US})"
+        )
+
+
+def ask(proxy: Proxy, way: str, *, size: int, times: int, text: bytes = QUERY) -> None:
     name, parameters = WAYS[way]
-    head = f"POST /{size}?{parameters} HTTP/1.1\r\nHost: h\r\nContent-Length: {len(QUERY)}\r\n\r\n"
+    head = f"POST /{size}?{parameters} HTTP/1.1\r\nHost: h\r\nContent-Length: {len(text)}\r\n\r\n"
     with proxy.connect(f"{name}.{DOMAIN}", HTTPS_PORT) as client:
         client.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         for _ in range(times):
-            client.sendall(head.encode() + QUERY)
+            client.sendall(head.encode() + text)
             left = size - len(client.recv(1 << 20).partition(b"\r\n\r\n")[2])
             while left:
                 left -= len(client.recv(1 << 20))
@@ -89,7 +101,7 @@ def answer(client: socket.socket) -> None:
     with client, suppress(ConnectionError):
         client.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         while request := client.recv(4096):
-            while not request.endswith(QUERY):
+            while not request.endswith((QUERY, INSERT)):
                 request += client.recv(4096)
             left = int(request.split(b"/")[1].partition(b"?")[0])
             client.sendall(b"HTTP/1.1 200 OK\r\nContent-Length: %d\r\n\r\n" % left + CHUNK[:left])

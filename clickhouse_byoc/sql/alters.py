@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection
+from collections.abc import Collection, Iterator
 from enum import Enum, auto
 from itertools import groupby
 
@@ -27,6 +27,10 @@ class Kind(Enum):
     COMMENT = auto()
     MUTATION = auto()
     PARTITION = auto()
+
+
+Span = tuple[Kind, int, int]
+"""A command, with its first token and the one after its last."""
 
 
 def kind_of(statement: Statement, piece: range) -> Kind | None:
@@ -54,7 +58,7 @@ def split_alter(typed: Statement) -> list[bytes]:
     """Returns one statement for each run of commands of one kind, or none if no split is needed."""
     statement = typed.without_cluster()
     pieces = commands_of(statement)
-    spans: list[tuple[Kind, int, int]] = []
+    spans: list[Span] = []
     for piece in pieces:
         if kind := kind_of(statement, piece):
             spans.append((kind, piece.start, piece.stop))
@@ -65,15 +69,37 @@ def split_alter(typed: Statement) -> list[bytes]:
     has_query = any(statement.has_words(each.start, b"MODIFY", b"QUERY") for each in pieces)
     if has_query or len({kind for kind, _, _ in spans}) < 2:
         return []
+    if all(can_move(kind, statement.source(first, end)) for kind, first, end in spans):
+        spans.sort(key=lambda span: span[0].value)
+    else:
+        spans = list(in_safe_order(statement, spans))
     commands = [(kind, statement.source(first, end)) for kind, first, end in spans]
-    if all(can_move(kind, text) for kind, text in commands):
-        commands.sort(key=lambda command: command[0].value)
-    else:  # only the server knows whether it takes a setting, so no data goes before that
-        commands.sort(key=lambda command: command[0] not in (Kind.SETTING, Kind.RESET))
     runs = [b", ".join(text for _, text in run) for _, run in groupby(commands, lambda c: c[0])]
     first, end = pieces[0].start, pieces[-1].stop
     check_size(len(runs) * len(statement.text_with([(first, end, b"")])))
     return [statement.text_with([(first, end, b" " + run)]) for run in runs]
+
+
+def in_safe_order(statement: Statement, spans: list[Span]) -> Iterator[Span]:
+    """One server applies adjacent changes of a definition together or not at all. So those that can
+    lose data form one step, after the settings, which only the server can check."""
+    settings = (Kind.SETTING, Kind.RESET)
+    yield from (each for each in spans if each[0] in settings)
+    others = (each for each in spans if each[0] not in settings)
+    for _, adjacent in groupby(others, lambda span: span[0] in (Kind.SCHEMA, Kind.COMMENT)):
+        places, vanishing = {}, set()
+        for span in reversed(list(adjacent)):
+            name = unquote(statement.text_at(column_of(statement, span[1])))
+            places[span] = 0 if span[0] is not Kind.COMMENT else -1 if name in vanishing else 1
+            if statement.tokens[span[1]].word in (b"DROP", b"RENAME"):
+                vanishing.add(name)
+        yield from sorted(reversed(places), key=places.__getitem__)
+
+
+def column_of(statement: Statement, command: int) -> int:
+    """Returns the token of the name in a command such as DROP COLUMN IF EXISTS name."""
+    at = command + 2
+    return at + next(len(each) for each in CONDITIONS if statement.has_words(at, *each))
 
 
 def can_move(kind: Kind, command: bytes) -> bool:
@@ -86,11 +112,10 @@ def check_columns(statement: Statement, existing: Collection[bytes]) -> None:
     """Raises StepError if a command names a column that the table will not have at that point."""
     columns = {part for name in existing for part in (name, name.partition(b".")[0])}
     for command in commands_of(statement):
-        verb, at = statement.tokens[command.start].word, command.start + 2
-        if not statement.has_words(at - 1, b"COLUMN"):
+        if not statement.has_words(command.start + 1, b"COLUMN"):
             continue
-        condition = next(each for each in CONDITIONS if statement.has_words(at, *each))
-        at += len(condition)
+        verb, at = statement.tokens[command.start].word, column_of(statement, command.start)
+        condition = at > command.start + 2
         name = unquote(statement.text_at(at))
         if b"." in name or {b".", b"{"} & {name, statement.text_at(at + 1)}:
             return  # nested columns and parameters are left to the server

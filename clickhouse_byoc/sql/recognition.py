@@ -17,7 +17,8 @@ STATEMENT_START_BYTES = 65_536
 MAX_HEAD_BYTES = 256 << 10
 """Of an INSERT before its rows. This is the default of `max_query_size`."""
 VERBS, READS, TABLES = (b"|".join(each).decode() for each in (TRANSLATED_VERBS, QUERIES, VIEWS))
-INSPECTION = rf"(?:{READS})\b[\s\S]*?\bsystem\W{{1,3}}(?:{TABLES})"
+ANY_CLUSTER = r"cluster(?:AllReplicas)?\s*+\((?!\W*+default\b)[^,()]*+,\W*+system"
+INSPECTION = rf"(?:{READS})\b[\s\S]*?\b(?:system\W{{1,3}}(?:{TABLES})|{ANY_CLUSTER})"
 QUOTED = "|".join(rf"{mark}(?:[^{mark}\\]++|\\[\s\S])*+{mark}" for mark in (r"\x27", r"\x22", "`"))
 COMMENT = r"(?:--|//|#)[^\n]*+|/\*(?:[^*/]++|\*(?!/)|/(?!\*))*+\*/"
 FILLER = rf"{QUOTED}|{COMMENT}|\.\w++|/(?!\*)|[^\w()\x27\x22`/,]"

@@ -16,7 +16,7 @@ COPY control control
 RUN python -m clickhouse_byoc.infra.images.contents /app --cloud ${CLOUD} --architecture ${TARGETARCH} --shown-at /app
 
 FROM ${BASE}
-ARG VERSION=0.3.0
+ARG VERSION=0.4.0
 ARG CLOUD=aws
 COPY --from=contents /app /app
 ENV PYTHONPATH=/app PYTHONDONTWRITEBYTECODE=1 PYTHONUNBUFFERED=1 CLOUD=${CLOUD}

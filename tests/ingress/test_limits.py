@@ -128,6 +128,11 @@ def test_a_result_is_passed_on_as_it_arrives(breaks_off):
     assert writer.size > 9000
 
 
+def test_a_step_is_sent_again_while_the_server_lists_the_last_one():
+    replies = iter([failure("216", "already running").reply, "done"])
+    assert post(FakeReplica({rb"^DROP": lambda: next(replies)}), b"DROP TABLE t").startswith(OK)
+
+
 def test_a_statement_ends_when_its_replica_stops_responding(monkeypatch):
     for name in ("PING_S", "PING_TIMEOUT_S", "SILENCE_TIMEOUT_S"):
         monkeypatch.setattr(client, name, 0.01)

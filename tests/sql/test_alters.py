@@ -44,6 +44,14 @@ from clickhouse_byoc.sql.statement import Statement
             ["ALTER TABLE t MODIFY COLUMN a COMMENT 'x'", "ALTER TABLE t RENAME COLUMN a TO b"],
         ),
         (
+            "ALTER TABLE t DROP COLUMN a, COMMENT COLUMN b 'x', DROP COLUMN k, MODIFY SETTING s=1",
+            [
+                "ALTER TABLE t MODIFY SETTING s=1",
+                "ALTER TABLE t DROP COLUMN a, DROP COLUMN k",
+                "ALTER TABLE t COMMENT COLUMN b 'x'",
+            ],
+        ),
+        (
             "ALTER TABLE t UPDATE a = 1, delete = 2 WHERE 1, DROP PARTITION 7",
             ["ALTER TABLE t UPDATE a = 1, delete = 2 WHERE 1", "ALTER TABLE t DROP PARTITION 7"],
         ),

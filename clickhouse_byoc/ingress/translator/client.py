@@ -254,10 +254,12 @@ async def drive(
             results.append(end.value)
             return None
 
-    reply = None
-    while form := await compute(text, partial(advance, reply)):
+    reply: Reply | None = None
+    longest: bytes | str = text
+    while form := await compute(longest, partial(advance, reply)):
         try:
             reply = await reply_to(form)
         except StepError as error:
             reply = error.reply
+        longest = reply.text if len(reply.text) > len(text) else text
     return results[0]

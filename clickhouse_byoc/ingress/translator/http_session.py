@@ -24,6 +24,7 @@ from clickhouse_byoc.sql.forms import (
     Question,
     Record,
 )
+from clickhouse_byoc.sql.refusals import EXCEPTION_CODE
 from clickhouse_byoc.sql.typed_text import helper_id
 
 Pairs = Sequence[tuple[bytes, bytes]]
@@ -36,6 +37,7 @@ LOGIN_PARAMETERS = (b"user", b"password", b"quota_key", b"role")
 COMPRESSION = (b"accept-encoding", b"compress", b"enable_http_compression")
 BODY_FORMATS = (b"content-type", b"content-encoding", b"decompress")
 CONNECT_TIMEOUT_S = 5
+SAME_ID_IS_RUNNING, SAME_ID_PAUSES_S = "216", (0.01, 0.1, 0.5)
 
 
 @dataclass(kw_only=True)
@@ -115,7 +117,15 @@ class HttpSession:
     async def post(
         self, headers: Pairs, parameters: Pairs, body: bytes | AsyncIterator[bytes]
     ) -> httpx.Response:
-        return await self.request("POST", f"/?{urlencode(parameters)}".encode(), headers, body)
+        """A server may still list the last step, whose id is the same, just after its answer."""
+        target = f"/?{urlencode(parameters)}".encode()
+        for pause_s in SAME_ID_PAUSES_S if isinstance(body, bytes) else ():
+            response = await self.request("POST", target, headers, body)
+            if response.headers.get(EXCEPTION_CODE) != SAME_ID_IS_RUNNING:
+                return response
+            await response.aclose()
+            await asyncio.sleep(pause_s)
+        return await self.request("POST", target, headers, body)
 
     async def request(
         self, method: str, target: bytes, headers: Pairs, body: bytes | AsyncIterator[bytes]

@@ -57,8 +57,6 @@ RESULTS = (DATA, TOTALS, EXTREMES)
 LAYOUTS = {PROFILE_INFO: "nnnnnn", TABLE_COLUMNS: "ss", TIME_ZONE: "s"}
 WITH_CUSTOM_SERIALIZATION = 54454
 FIXED_WIDTH = re.compile(rb"(?:U?Int|Float|Enum|DateTime)(8|16|32|64)\b|DateTime\b")
-MAX_PACKET_BYTES = 4 * MAX_ANSWER_BYTES
-"""The syntax tree of a statement is longer than its text."""
 CONNECTION_ERRORS = (OSError, asyncio.IncompleteReadError, ProtocolError)
 ANY_ENGINE = {"database_replicated_allow_only_replicated_engine": "0"}
 
@@ -149,13 +147,15 @@ class NativeSession:
 
     async def read_answer(self, form: Form, query: Query) -> Answer:
         """The client gets the progress, logs and results of its own statement as they arrive."""
-        packets, value = PacketReader(self.link.reader, MAX_PACKET_BYTES), b""
+        packets, value = PacketReader(self.link.reader, MAX_ANSWER_BYTES), b""
         while (kind := await packets.number()) != protocol.END_OF_STREAM:
             if kind == protocol.EXCEPTION:
                 return Answer.of(await read_exception(packets))
             if kind in (*RESULTS, LOG, EVENTS):
                 await packets.skip("s")
                 blocks = FrameReader(packets) if kind in RESULTS and query.compressed else packets
+                if isinstance(form, Record):
+                    blocks = SkippingReader(packets.stream, packets.max_bytes)
                 first = await read_block(blocks, query.revision)
                 value = value or (first if kind == DATA else b"")
             elif kind == protocol.PROGRESS:
@@ -172,6 +172,16 @@ class NativeSession:
                 self.to_client.write(packets.take())
             packets.read.clear()
         return Answer(body=value if isinstance(form, Question) else b"")
+
+
+class SkippingReader(PacketReader):
+    """Keeps only the end of each string: the syntax tree of a statement is longer than its text."""
+
+    async def string(self) -> bytes:
+        last = b""
+        for left in range(await self.number(), 0, -protocol.CHUNK_BYTES):
+            last = await self.stream.readexactly(min(left, protocol.CHUNK_BYTES))
+        return last
 
 
 class FrameReader(PacketReader):

@@ -61,7 +61,7 @@ class Share:
         self.size += more
 
 
-async def compute(text: bytes, work: Callable[[], Result]) -> Result:
+async def compute(text: bytes | str, work: Callable[[], Result]) -> Result:
     """Work on a long text leaves the event loop to the other clients."""
     if len(text) <= MAX_INLINE_BYTES:
         return work()

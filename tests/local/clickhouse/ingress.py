@@ -94,7 +94,7 @@ class Ingress:
             for rid, server in self.servers.items()
             if changes.get(rid, {}) is not None
         }
-        addresses = {SERVICES[rid].full_name: self.servers[rid].address for rid in "ca"}
+        addresses = {SERVICES[r].full_name: s.address for r, s in reversed(self.servers.items())}
         self.proxy.give(service("main"), service("writer"), addresses=addresses)
 
 

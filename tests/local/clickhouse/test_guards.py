@@ -335,6 +335,7 @@ def test_native_statements_keep_what_only_their_connection_has(lab):
     old = lab.ingress.native(database=lab.db, client_revision=54213).execute
     old(f"CREATE TABLE every AS c ENGINE = Distributed(default, {lab.db}, c)")
     assert sql("SELECT sum(held) FROM every") == [(20,)]
+    assert sql("SELECT count() FROM clusterAllReplicas('other', system.one)") == [(1,)]
     [frozen] = sql("ALTER TABLE t FREEZE SETTINGS alter_partition_verbose_result = 1")
     assert "all_0_0_0" in frozen
     assert sql("SELECT system.replicas.total_replicas FROM system.replicas LIMIT 1") == [(2,)]
