@@ -87,13 +87,14 @@ def in_safe_order(statement: Statement, spans: list[Span]) -> Iterator[Span]:
     yield from (each for each in spans if each[0] in settings)
     others = (each for each in spans if each[0] not in settings)
     for _, adjacent in groupby(others, lambda span: span[0] in (Kind.SCHEMA, Kind.COMMENT)):
-        places, vanishing = {}, set()
+        places, vanishing = [], set()
         for span in reversed(list(adjacent)):
             name = unquote(statement.text_at(column_of(statement, span[1])))
-            places[span] = 0 if span[0] is not Kind.COMMENT else -1 if name in vanishing else 1
+            place = 0 if span[0] is not Kind.COMMENT else -1 if name in vanishing else 1
+            places.append((place, span[1], span))
             if statement.tokens[span[1]].word in (b"DROP", b"RENAME"):
                 vanishing.add(name)
-        yield from sorted(reversed(places), key=places.__getitem__)
+        yield from (span for *_, span in sorted(places))
 
 
 def column_of(statement: Statement, command: int) -> int:

@@ -8,7 +8,7 @@ from __future__ import annotations
 import secrets
 from dataclasses import dataclass
 
-from clickhouse_byoc.sql.context import Context, Table
+from clickhouse_byoc.sql.context import Context, Table, backquote
 from clickhouse_byoc.sql.dropping import TOO_LARGE_TO_DROP, check_sizes, list_objects
 from clickhouse_byoc.sql.forms import (
     CANCELLED,
@@ -121,8 +121,9 @@ def create_filled(new: FilledTable | PopulatedView, table: Table, context: Conte
         if old and b"REPLACE" not in words:
             raise failure(TABLE_EXISTS, f"Table {table} already exists.")
         if old:
-            needed = b"%s, DROP %s" % (grants, old[0].kind)
-            yield from require_grant(b"%s ON %s, %s ON %s" % (needed, draft, needed, table))
+            if not may_swap or old[0].kind != b"TABLE":
+                needed = grants + (b"" if old[0].kind == b"TABLE" else b", DROP " + old[0].kind)
+                yield from require_grant(b"%s ON %s.*" % (needed, backquote(table.database)))
             yield from check_sizes(old, context)
         elif not may_swap:
             yield from create_in_place(new, table, context)

@@ -2,13 +2,16 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection, Sequence
 from enum import Flag, auto
 from typing import NamedTuple
 
 from clickhouse_byoc.sql.alters import Kind, kind_of
 from clickhouse_byoc.sql.context import Context, Table, resolve_table
-from clickhouse_byoc.sql.forms import Steps, select_rows
+from clickhouse_byoc.sql.databases import hidden_names
+from clickhouse_byoc.sql.forms import UNKNOWN_DATABASE, StepError, Steps, select, select_rows
 from clickhouse_byoc.sql.mutations import commands_of
+from clickhouse_byoc.sql.sources import NOT_ALLOWED
 from clickhouse_byoc.sql.statement import Statement, quote
 
 STORAGE = (
@@ -23,6 +26,22 @@ COLUMNS = (
     b"arraySum([0, COLUMNS('^active_on_fly_')])",
     b"ifNull(total_rows, 0)",
 )
+GRANTS = (
+    b"ifNull(user_name, role_name) AS entity, access_type, database, table, column,"
+    b" is_partial_revoke, grant_option FROM system.grants",
+    b"ifNull(user_name, role_name) AS entity, granted_role_name FROM system.role_grants",
+)
+ENTITIES = {
+    b"USER": b"name AS entity, default_database, default_roles_all FROM system.users",
+    b"ROLE": b"name AS entity FROM system.roles",
+    b"POLICY": b"short_name AS entity, name, select_filter FROM system.row_policies",
+    b"PROFILE": b"name AS entity, num_elements FROM system.settings_profiles",
+    b"QUOTA": b"name AS entity FROM system.quotas",
+    b"FUNCTION": b"name AS entity, create_query FROM system.functions",
+    b"COLLECTION": b"name AS entity FROM system.named_collections",
+}
+UNKNOWN_ROLE = ("511", "512")
+QUALIFIERS = (b"OR", b"REPLACE", b"ROW", b"SETTINGS", b"NAMED")
 
 
 class Effect(Flag):
@@ -84,3 +103,28 @@ def read_state(table: Table) -> Steps[TableState | None]:
     for name, *numbers in (yield from select_rows(STORAGE % names, *COLUMNS)):
         return TableState(Table(database=table.database, name=name), *map(int, numbers))
     return None
+
+
+def entity_listings(statement: Statement) -> Sequence[bytes]:
+    """Returns the queries that show what it changes outside of databases, without their SELECT."""
+    verb = statement.text_at(0).upper()
+    if verb in (b"GRANT", b"REVOKE"):
+        return GRANTS
+    kind = next((each.word for each in statement.tokens[1:5] if each.word not in QUALIFIERS), b"")
+    return [ENTITIES[kind]] if kind in ENTITIES and verb in (b"CREATE", b"ALTER", b"DROP") else []
+
+
+def read_entities(listings: Sequence[bytes], names: Collection[bytes]) -> Steps[object | None]:
+    """Returns checksums, or None without the grant. Each service defines its own `default`."""
+    named = b" WHERE entity != 'default' AND entity IN " + hidden_names(names).encode()
+    checksums = []
+    for source in (b"(SELECT %s%s)" % (each, named) for each in listings):
+        try:
+            checksums.append(
+                (yield from select(b"toString(sum(CRC32(toString(tuple(*)))))", source))
+            )
+        except StepError as error:
+            if error.reply.code not in (*NOT_ALLOWED, UNKNOWN_DATABASE, *UNKNOWN_ROLE):
+                raise
+            return None  # also if the statement has changed the user's own login
+    return checksums

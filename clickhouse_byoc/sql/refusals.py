@@ -22,7 +22,7 @@ SCHEMA_VERBS = (
     b"TRUNCATE", b"DELETE", b"OPTIMIZE",
 )  # fmt: skip
 """Schema statements and mutations start with these words."""
-TRANSLATED_VERBS = (*SCHEMA_VERBS, b"UPDATE", b"SYSTEM", b"KILL")
+TRANSLATED_VERBS = (*SCHEMA_VERBS, b"UPDATE", b"GRANT", b"REVOKE", b"SYSTEM", b"KILL")
 KINDS = (
     b"", b"Aggregating", b"Coalescing", b"Collapsing", b"Graphite", b"Replacing", b"Summing",
     b"VersionedCollapsing",

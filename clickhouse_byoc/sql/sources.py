@@ -41,6 +41,7 @@ COLUMNS = (
     *(b"database", b"name", b"uuid", b"engine"),
     b"if(startsWith(engine, 'Replicated'), '', create_table_query)",
 )
+FUNCTIONS = b"system.functions WHERE create_query != ''"
 DELAYS = Page(b"/replicas_status?verbose=1")
 DELAY = re.compile(r"Absolute delay: (\d+)")
 
@@ -79,13 +80,19 @@ def await_sources(statement: Statement, context: Context, first: int) -> Steps[N
 
 
 def find_sources(statement: Statement, context: Context, first: int = 0) -> Steps[Sources]:
-    """Finds the tables that the statement may name from this token on, also through views."""
+    """Finds the tables that the statement may name from this token on, also through views and
+    SQL functions."""
     names = {context.database.encode(), *(yield from possible_names(statement, first))}
     engines: dict[Table, str] = {}
     expected: set[Table] = set()
+    calls = any(each.text == b"(" for each in statement.tokens[first:])
+    rows = (yield from select_rows(FUNCTIONS, b"name", b"create_query")) if calls else []
+    functions = {name.encode(): text for name, text in rows}
     known = 0
     while known < len(names):
         known = len(names)
+        for name in names & functions.keys():
+            names |= names_in(Statement.parse(functions.pop(name).encode()))
         for database, name, uuid, engine, text in (yield from list_tables(names)):
             table = Table(database=database, name=name)
             if text and table not in engines:

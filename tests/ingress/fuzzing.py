@@ -50,6 +50,7 @@ STATEMENTS = [
     b"TRUNCATE ALL TABLES FROM IF EXISTS d NOT LIKE 'a' SETTINGS a = 1",
     b"SELECT system.replicas.table FROM system.replicas JOIN cluster(c, system.clusters) x",
     b"SYSTEM RELOAD DICTIONARY ON CLUSTER c s",
+    b"GRANT ON CLUSTER c SELECT ON t TO u",
     b"UPDATE t SET a = 1 WHERE a IN (s)",
 ]
 QUERY = Query(

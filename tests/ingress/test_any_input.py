@@ -1,4 +1,4 @@
-"""The properties of `fuzzing.py`, on seeded changes of its samples and on what it has found."""
+"""The properties of `fuzzing.py`, on seeded changes of its samples."""
 
 import random
 import re
@@ -8,12 +8,6 @@ import pytest
 from tests.ingress.fuzzing import TARGETS
 
 PIECE = re.compile(rb"\s*(?:\w+|.)", re.DOTALL)
-FOUND = []
-
-
-@pytest.mark.parametrize(("target", "content"), FOUND)
-def test_what_fuzzing_has_found(target, content):
-    TARGETS[target][0](content)
 
 
 @pytest.mark.parametrize("target", TARGETS)

@@ -56,7 +56,7 @@ class Trail:
 
     typed: bytes = b""
     names: Collection[bytes] = ()
-    """Everything in it that may be the name of a database."""
+    """Everything in it that may be a name."""
     mark: str = field(default_factory=new_mark)
     last_code: str | None = None
     """Of the last request that has the mark. None before the first."""

@@ -24,6 +24,7 @@ from clickhouse_byoc.ingress.translator.syncing import (
 )
 from clickhouse_byoc.ingress.translator.visibility import (
     await_database,
+    await_entities,
     await_schema,
     await_table,
     read_engine,
@@ -36,7 +37,7 @@ from clickhouse_byoc.sql.databases import (
     on_all_replicas,
 )
 from clickhouse_byoc.sql.dropping import check_database_removal, check_sizes_elsewhere
-from clickhouse_byoc.sql.effects import changed_tables, effect_of
+from clickhouse_byoc.sql.effects import changed_tables, effect_of, entity_listings
 from clickhouse_byoc.sql.forms import (
     ACCESS_DENIED,
     WHOLE_ANSWER,
@@ -65,7 +66,7 @@ from clickhouse_byoc.sql.mutations import (
     with_local_sync,
 )
 from clickhouse_byoc.sql.recognition import is_insert, without_rows
-from clickhouse_byoc.sql.refusals import BAD_ARGUMENTS, NETWORK_ERROR, next_form
+from clickhouse_byoc.sql.refusals import BAD_ARGUMENTS, NETWORK_ERROR, SCHEMA_VERBS, next_form
 from clickhouse_byoc.sql.scopes import Scope, scope_of
 from clickhouse_byoc.sql.sources import (
     SYNC_TIMEOUT_S,
@@ -130,6 +131,8 @@ async def run_statement(client: Client, typed: Statement) -> Answer:
     if typed.has_words(1, b"DATABASE") and (database := database_statement(typed.text)):
         return await change_database(client, database, typed)
     client.trail.names = await client.ask(possible_names(typed))
+    if first_word(typed.text) not in SCHEMA_VERBS:
+        return await change(client, Form(typed.text), typed)
     plan = await client.ask(plan_statement(typed, client.context))
     if isinstance(plan, Form):
         return await change(client, plan, typed if plan.text == typed.text else None)
@@ -184,7 +187,9 @@ async def change(client: Client, form: Form, statement: Statement | None = None)
         answer = await client.run(form)
     else:
         answer = await (attach if attaches(statement) else run_change)(client, statement)
-    if answer.ok:
+    if answer.ok and (listings := entity_listings(statement)):
+        await await_entities(client, listings)
+    elif answer.ok:
         if not isinstance(form, Copy) and not is_mutation(statement):
             await await_schema(
                 client, statement, has_waited=context.is_on("distributed_ddl_task_timeout")

@@ -10,12 +10,13 @@ import asyncio
 import time
 from collections.abc import Awaitable, Callable, Sequence
 from contextlib import suppress
+from functools import partial
 
 from clickhouse_byoc.ingress.directory import Replica
 from clickhouse_byoc.ingress.translator.client import Client
 from clickhouse_byoc.sql import sources
 from clickhouse_byoc.sql.context import Table, backquote
-from clickhouse_byoc.sql.effects import Effect, read_state
+from clickhouse_byoc.sql.effects import Effect, read_entities, read_state
 from clickhouse_byoc.sql.forms import (
     TIMEOUT_EXCEEDED,
     UNKNOWN_DATABASE,
@@ -77,7 +78,23 @@ async def await_database(client: Client, name: str) -> None:
 def read_engine(database: str) -> Steps[str]:
     """Returns an empty string if the database does not exist."""
     source = b"system.databases WHERE name = " + quote(database.encode())
-    return str((yield from select(b"any(engine)", source)))
+    try:
+        return str((yield from select(b"any(engine)", source)))
+    except StepError as error:
+        if error.reply.code != UNKNOWN_DATABASE:
+            raise
+        return ""  # a user cannot log in after it has dropped its default database
+
+
+async def await_entities(client: Client, listings: Sequence[bytes]) -> None:
+    """Each replica reads users, grants and functions from Keeper when it is notified."""
+
+    async def agrees(other: Replica) -> bool:
+        read = partial(read_entities, listings, client.trail.names)
+        own = await client.ask_replica(client.replica, read())
+        return own is None or own == await client.ask_replica(other, read())
+
+    await await_replicas(client, client.other_replicas(), agrees)
 
 
 async def await_table(client: Client, table: Table, effect: Effect) -> None:

@@ -79,8 +79,6 @@ class Lab:
         name = "u" + secrets.token_hex(4)
         self.sql(f"CREATE USER {name} IDENTIFIED BY '{DEFAULT_PASSWORD}' {clause}")
         self.sql(f"GRANT {grants} TO {name}")
-        granted = f"SELECT count() > 0 FROM system.grants WHERE user_name = '{name}'"
-        wait_for(lambda: self.on("c", granted) == "1", within_s=30, what="the grants")
         return name
 
     def state(self):
@@ -130,6 +128,41 @@ def test_a_native_statement_acts_in_the_database_of_its_connection(lab):
     sql(f"DROP DATABASE {db}")
     sql(f"DROP TABLE IF EXISTS {db}")
     assert lab.ingress.connect()(f"EXISTS default.{db}") == "1"
+
+
+def test_a_user_drops_its_default_database(lab):
+    user = lab.add_user("ALL ON *", f"DEFAULT DATABASE {lab.db}")
+    lab.ingress.connect(user=user)(f"DROP DATABASE {lab.db}")
+    assert lab.ingress.servers["c"].query(f"EXISTS DATABASE {lab.db}") == "0"
+
+
+def test_users_and_grants_are_on_the_other_replica_when_their_statement_returns(lab):
+    name = lab.db
+    for kind, rest, table in (
+        ("USER", "IDENTIFIED BY 'x'", "users"),
+        ("ROLE", "", "roles"),
+        ("ROW POLICY", "ON t USING 1", "row_policies"),
+        ("SETTINGS PROFILE", "", "settings_profiles"),
+        ("QUOTA", "", "quotas"),
+        ("FUNCTION", "AS x -> x", "functions"),
+        ("NAMED COLLECTION", "AS a = 1", "named_collections"),
+    ):
+        count = f"SELECT count() FROM system.{table} WHERE startsWith(name, '{name}')"
+        lab.sql(f"CREATE {kind} {name} {rest}")
+        assert lab.on("c", count) == "1", kind
+        lab.sql(f"DROP {kind} {name}" + " ON t" * (kind == "ROW POLICY"))
+        assert lab.on("c", count) == "0", kind
+    user = lab.add_user("SELECT, INSERT ON t")
+    lab.sql(f"REVOKE INSERT ON t FROM {user}")
+    assert lab.on("c", f"SHOW GRANTS FOR {user}") == f"GRANT SELECT ON {name}.t TO {user}"
+
+
+def test_a_copy_waits_for_a_table_that_a_function_reads(lab):
+    lab.sql(f"CREATE FUNCTION {lab.db} AS () -> (SELECT max(id) FROM s)")
+    sql = lab.connect("https", lab.add_user("ALL ON *"))
+    lab.hold_back_row()
+    lab.finish_after(sql, f"INSERT INTO t (id) SELECT {lab.db}()")
+    assert lab.sql("SELECT max(id) FROM t") == "7"
 
 
 def test_a_session_outlasts_the_wait_of_its_statement(lab):
