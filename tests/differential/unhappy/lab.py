@@ -120,10 +120,8 @@ def running_lab(engine: Engine, network: str, folder: Path) -> Iterator[Lab]:
     with (
         plain_server(engine, folder / "plain", f"{network}.99") as plain,
         product_warehouse(engine, network, folder, services, warehouse=closed) as servers,
-        # The ingress needs an address for its second service, which has no replica here.
-        running_ingress(folder / "proxy", {**servers, "c": servers["a"]}) as ingress,
+        running_ingress(folder / "proxy", servers) as ingress,
     ):
-        ingress.show(c=None)
         [(home,)] = ingress.native().execute("SELECT getMacro('replica')")
         lab = Lab(ingress=ingress, plain=replace(plain, timeout_s=TIMEOUT_S), home=home[-1])
         for ask in (lab.ask_plain, lab.replica(lab.home)):
