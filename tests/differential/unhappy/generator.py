@@ -12,7 +12,7 @@ from tests.differential.unhappy.clients import BRIEF_TIMEOUT_S
 from tests.differential.unhappy.initial_state import GRANTS, PARAMETERS
 from tests.differential.unhappy.statements import RULES
 
-SUITE_SEEDS = (3, 4, 7, 21, 36, 71, 77)
+SUITE_SEEDS = (7, 19, 20, 21, 36, 71, 77)
 """A change of the rules changes their scripts. Decision 0079 says what these have found."""
 SESSIONS = (Address.NATIVE, Address.NATIVE, Address.SESSION, Address.BRIEF)
 ADDRESSES = (*SESSIONS, Address.POOL, Address.POOL)
