@@ -176,3 +176,9 @@ def test_a_new_warehouse_packs_parts_unless_that_is_turned_off(packed: bool) -> 
     spec = warehouse_spec(warehouse)
     assert spec["packedParts"] is packed
     assert spec["replicaVolume"] == {"grows": True, "throughput": "auto"}
+
+
+def test_only_services_that_write_route_by_client() -> None:
+    specs = [seed.inputs["spec"] for seed in seeds(small()) if seed.inputs["kind"] == "Service"]
+    routings = {spec["access"]: spec["routing"] for spec in specs}
+    assert routings == {"readWrite": "client", "readOnly": "spread"}

@@ -44,6 +44,7 @@ def test_the_smallest_new_service() -> None:
         "warehouse": "main",
         "role": "secondary",
         "access": "readOnly",
+        "routing": "spread",
         "replicas": 1,
         "memory": {"minGib": 8, "maxGib": 8, "gib": 8},
     }

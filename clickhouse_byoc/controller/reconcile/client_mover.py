@@ -166,7 +166,7 @@ class ClientMover:
                 others = [context.peer(r.rid) for r in sources if r.rid != rid and r.probe]
                 context.databases.catch_up(login_of(context), context.peer(rid), others)
         except ClusterError as error:
-            return redacted(str(error))
+            return f"a step failed: {redacted(str(error))}"
         return ""
 
     def starts_of_writes(self, replica: ReplicaSeen) -> list[datetime]:

@@ -97,6 +97,7 @@ SLEEPS = {"idle": {"enabled": True, "timeoutMinutes": 30}}
 NIGHT = {"name": "night", "at": "22:00", "until": "06:00", "replicas": 2}
 CREATED = SIDE | {
     "displayName": "reports",
+    "routing": "spread",
     "access": "readOnly",
     "desired": "Running",
     "replicas": 2,
@@ -168,6 +169,14 @@ ACCEPTED: dict[str, tuple[Request, Document]] = {
         {"shop": {"desired": "Running"}},
     ),
     "rename": (renaming("Sales"), {"shop": {"displayName": "Sales"}}),
+    "routing": (
+        Request(
+            command="routing shop single --no-wait",
+            api=("PATCH", "/{shop}", {"routing": "single"}),
+            console=("/{shop}/network", "Change routing", {"routing": "single"}),
+        ),
+        {"shop": {"routing": "single"}},
+    ),
     "allow-list": (
         Request(
             command=None,
