@@ -46,6 +46,7 @@ ERROR = {
 OWN_FIELDS = (
     *("link", "limit", "nextCursor", "before", "after", "objectName", "lastSeenAt"),
     "mysqlEnabled",
+    "routing",
     "hasSecondaries",
     *("keepsData", "progress", "restore", "infrastructureId", "serviceName", "duration"),
     "rows",
