@@ -123,10 +123,12 @@ def with_condition(statement: Statement, condition: bytes) -> bytes:
 
 def ends_clause(statement: Statement, index: int) -> bool:
     """`settings` and `format` may also be columns."""
-    if statement.has_words(index, b"FORMAT"):
+    if (text := statement.text_at(index).upper()) not in (b"FORMAT", b"SETTINGS"):
+        return text in (b",", b";")
+    if text == b"FORMAT":
         is_last = statement.text_at(index + 2).upper() in (b"", b";", b"SETTINGS")
         return is_last and statement.text_at(index + 1)[:1].isalpha()
-    return statement.text_at(index) in (b",", b";") or starts_settings(statement, index)
+    return starts_settings(statement, index)
 
 
 def starts_settings(statement: Statement, index: int) -> bool:

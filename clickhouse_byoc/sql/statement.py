@@ -14,6 +14,8 @@ from clickhouse_byoc.sql.lexer import Token, TokenKind, tokens
 DEPTH = {b"(": 1, b"[": 1, b"{": 1, b")": -1, b"]": -1, b"}": -1}
 ESCAPE = re.compile(rb"""\\x([0-9A-Fa-f]{2})|\\(.)|([`"'])\3""", re.DOTALL)
 CONTROL_CHARACTERS = dict(zip(b"abefnrtv0", b"\a\b\x1b\f\n\r\t\v\0", strict=True))
+MAX_ESCAPES = 100_000
+"""Each takes 80 bytes to resolve. Text with more is no name, and keeps the further ones."""
 TYPOGRAPHIC_QUOTES = ("\u2018".encode(), "\u201c".encode())
 SCALAR = rb"(?:-?[0-9]++(?:\.[0-9]++)?|'(?:[^'\\]++|\\.|'')*+')"
 LITERAL = rb"\s*+(?:%s|\((?:\s*+%s\s*+,?)++\))\s*+" % (SCALAR, SCALAR)
@@ -164,7 +166,7 @@ def unquote(text: bytes) -> bytes:
         # The server keeps the backslash before other printable characters, as in '100\%'.
         return found[2] if found[2] in b"\\'\"`/=" or found[2] < b" " else found[0]
 
-    return ESCAPE.sub(unescape, text[1:-1])
+    return ESCAPE.sub(unescape, text[1:-1], MAX_ESCAPES)
 
 
 def unquote_text(text: str) -> str:

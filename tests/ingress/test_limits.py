@@ -25,6 +25,7 @@ SHAPES = {
     "settings": (b"TRUNCATE t SETTINGS ", b"x = %d, alter_sync = 2, ", b"y = 1"),
     "columns": (b"CREATE TABLE t (", b"c%d Array(Int8), ", b"d Int8) ENGINE = Log AS SELECT 1"),
     "copy": (b"INSERT INTO t SELECT ", b"f(c%d), ", b"1 FROM s"),
+    "name": (b"TRUNCATE `", b"\\n\\n\\n%d", b"`"),
     "ids": (b"DELETE FROM t ON CLUSTER c WHERE a IN s AND id IN (", b"1%06d,", b"0)"),
 }
 
@@ -47,11 +48,11 @@ def test_the_number_of_calls_grows_linearly(shape, monkeypatch):
 
 
 @pytest.mark.parametrize(
-    ("shape", "size"), [("ids", 300_000), ("columns", 1500), ("mutations", 900)]
+    ("shape", "size"), [("ids", 300_000), ("name", 400_000), ("columns", 1500), ("mutations", 900)]
 )
 def test_a_statement_needs_no_more_memory_than_it_has_reserved(shape, size):
     memory, reserved = resources.Memory(), []
-    note = {rb"^(DELETE|ALTER|CREATE)": lambda: reserved.append(memory.used.total())}
+    note = {rb"^(DELETE|ALTER|CREATE|TRUNCATE)": lambda: reserved.append(memory.used.total())}
     body = gzip.compress(statement(shape, size))
     post(FakeReplica(SOURCE), gzip.compress(statement(shape, 1)), header=GZIP)  # fills the caches
     tracemalloc.start()

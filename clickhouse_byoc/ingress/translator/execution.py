@@ -176,7 +176,7 @@ async def change(client: Client, form: Form, statement: Statement | None = None)
     if statement is None:
         statement = await compute(form.text, partial(Statement.parse, form.text))
     context = replace(client.context, settings={**client.context.settings, **form.settings})
-    effect = effect_of(statement, context)
+    effect = await compute(form.text, partial(effect_of, statement, context))
     tables = await client.ask(changed_tables(statement, context)) if effect else []
     if first_word(form.text) in TABLE_CHANGES:
         high = (name for name in SYNC_SETTINGS if context.settings[name].encode() in EVERY_REPLICA)
