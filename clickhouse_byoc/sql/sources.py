@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
+from itertools import pairwise
 
 from clickhouse_byoc.sql.context import Context, Table
 from clickhouse_byoc.sql.databases import hidden_names
@@ -91,13 +92,16 @@ def find_sources(statement: Statement, context: Context, first: int = 0) -> Step
     known = 0
     while known < len(names):
         known = len(names)
-        for name in names & functions.keys():
-            names |= names_in(Statement.parse(functions.pop(name).encode()))
+        for called in names & functions.keys():
+            names |= names_in(Statement.parse(functions.pop(called).encode()))
         for database, name, uuid, engine, text in (yield from list_tables(names)):
             table = Table(database=database, name=name)
             if text and table not in engines:
                 definition = Statement.parse(text.encode())
                 names |= names_in(definition)
+                for before, query in pairwise(definition.tokens if engine == "Dictionary" else ()):
+                    if before.word == b"QUERY":
+                        names |= names_in(Statement.parse(unquote(query.text)))
                 expected.update(referred_tables(definition))
                 if engine == "MaterializedView" and definition.engine():
                     names.add(f".inner_id.{uuid}".encode())

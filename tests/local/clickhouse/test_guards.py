@@ -157,11 +157,16 @@ def test_users_and_grants_are_on_the_other_replica_when_their_statement_returns(
     assert lab.on("c", f"SHOW GRANTS FOR {user}") == f"GRANT SELECT ON {name}.t TO {user}"
 
 
-def test_a_copy_waits_for_a_table_that_a_function_reads(lab):
+@pytest.mark.parametrize("query", ["SELECT {}()", "SELECT id FROM d"])
+def test_a_copy_waits_for_a_table_that_a_function_or_a_dictionary_reads(lab, query):
+    source = f"QUERY 'SELECT id FROM {lab.db}.s WHERE 1' PASSWORD '{DEFAULT_PASSWORD}'"
+    lab.sql(
+        f"CREATE DICTIONARY d (id UInt64) PRIMARY KEY id SOURCE(CLICKHOUSE({source})) LAYOUT(DIRECT)"
+    )
     lab.sql(f"CREATE FUNCTION {lab.db} AS () -> (SELECT max(id) FROM s)")
     sql = lab.connect("https", lab.add_user("ALL ON *"))
     lab.hold_back_row()
-    lab.finish_after(sql, f"INSERT INTO t (id) SELECT {lab.db}()")
+    lab.finish_after(sql, "INSERT INTO t (id) " + query.format(lab.db))
     assert lab.sql("SELECT max(id) FROM t") == "7"
 
 
