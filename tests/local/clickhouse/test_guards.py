@@ -161,7 +161,8 @@ def test_users_and_grants_are_on_the_other_replica_when_their_statement_returns(
 def test_a_copy_waits_for_a_table_that_a_function_or_a_dictionary_reads(lab, query):
     source = f"QUERY 'SELECT id FROM {lab.db}.s WHERE 1' PASSWORD '{DEFAULT_PASSWORD}'"
     lab.sql(
-        f"CREATE DICTIONARY d (id UInt64) PRIMARY KEY id SOURCE(CLICKHOUSE({source})) LAYOUT(DIRECT)"
+        f"CREATE DICTIONARY d (id UInt64) PRIMARY KEY id SOURCE(CLICKHOUSE({source}))"
+        " LAYOUT(DIRECT)"
     )
     lab.sql(f"CREATE FUNCTION {lab.db} AS () -> (SELECT max(id) FROM s)")
     sql = lab.connect("https", lab.add_user("ALL ON *"))
