@@ -147,5 +147,6 @@ def is_granted(grants: bytes) -> Steps[bool]:
 
 def require_grant(grants: bytes) -> Steps[None]:
     if not (yield from is_granted(grants)):
-        needed = f"The statement needs the grant {grants.decode(errors='replace')}."
+        needed = f"The statement needs the grant {grants.decode(errors='replace')},"
+        needed += " and a service and a user that are not read-only."
         raise failure(ACCESS_DENIED, f"Not enough privileges. {needed} (ACCESS_DENIED)")

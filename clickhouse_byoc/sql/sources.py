@@ -75,7 +75,7 @@ def await_sources(statement: Statement, context: Context, first: int) -> Steps[N
     except StepError as error:
         if error.reply == CANCELLED:
             raise
-        message = "The statement was not started, because this replica may lack rows that it reads"
+        message = "The statement was not started, because the wait for its rows failed"
         way_out = "See docs/translation.md#copies-of-rows."
         raise failure(error.reply.code, f"{message}: {error.reply.reason} {way_out}") from None
 

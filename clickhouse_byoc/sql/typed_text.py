@@ -8,11 +8,14 @@ the server hides secrets only in queries that it parses.
 
 from __future__ import annotations
 
+import re
 import uuid
 
 from clickhouse_byoc.contract.ingress import HELPER_QUERY
-from clickhouse_byoc.sql.forms import Record
+from clickhouse_byoc.sql.forms import READ_LIMITS, Record, Reply, StepError
 
+EXPLAIN = b"EXPLAIN AST "
+POSITION = re.compile(r"(?:(?<=failed at position )|(?<=\(line 1, col ))\d+")
 MARK_PREFIX = "byoc-statement-"
 RECORD_PREFIX = f"{HELPER_QUERY}record-"
 """Of the ids of queries that exist only for the log. One can end with `:` and an error code."""
@@ -27,7 +30,14 @@ def helper_id() -> str:
 
 
 def text_record(typed: bytes) -> Record:
-    return Record(b"EXPLAIN AST " + typed, {"query_id": f"{RECORD_PREFIX}{uuid.uuid4()}"})
+    return Record(EXPLAIN + typed, {"query_id": f"{RECORD_PREFIX}{uuid.uuid4()}"})
+
+
+def check_record(reply: Reply) -> None:
+    """Raises StepError unless the text was parsed. Its tree may exceed a limit on results."""
+    if reply.code not in ("", *READ_LIMITS):
+        text = POSITION.sub(lambda found: str(int(found[0]) - len(EXPLAIN)), reply.text)
+        raise StepError(Reply(reply.code, text))
 
 
 def result_record(code: str) -> Record:

@@ -34,7 +34,7 @@ from clickhouse_byoc.sql.forms import (
 from clickhouse_byoc.sql.limits import parse_within_limits
 from clickhouse_byoc.sql.refusals import NETWORK_ERROR
 from clickhouse_byoc.sql.statement import Statement
-from clickhouse_byoc.sql.typed_text import new_mark, result_record, text_record
+from clickhouse_byoc.sql.typed_text import check_record, new_mark, result_record, text_record
 
 NOT_ADMITTED = ("192", "193", "194", "516", NETWORK_ERROR)
 """After these errors, another request would fail in the same way."""
@@ -95,8 +95,7 @@ class Client:
             answer = await self.watch(
                 self.session.send(text_record(self.trail.typed), self.trail.mark)
             )
-            if not answer.ok:
-                raise StepError(answer.reply)
+            check_record(answer.reply)
 
     async def run(self, form: Form) -> Answer:
         """Runs the client's own statement, or a translation of it."""

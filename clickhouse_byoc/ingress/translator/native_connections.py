@@ -107,6 +107,8 @@ class Connection:
     packets: PacketReader
     link: Link
     to_client: asyncio.StreamWriter
+    is_answered: bool = False
+    """The last bytes of the replica look like the end of a query."""
     has_cancelled: bool = False
     """The client has cancelled its statement itself, rather than by KILL QUERY."""
 
@@ -140,9 +142,8 @@ class Connection:
                             self.http.parameters = [(b"quota_key", await self.packets.string())]
                             self.link.addendum = bytes(self.packets.read)
                         self.packets.max_bytes = 2 * MAX_STATEMENT_BYTES
-                        if has_blocks:
-                            await self.forward_blocks()
-                        query, text = await self.forward_requests(share)
+                        begun = await self.forward_blocks() if has_blocks else None
+                        query, text = await self.forward_requests(share, begun)
                     has_addendum, has_blocks = False, await self.serve_query(query, text, share)
                     del query, text
         except StepError as error:  # the rest of the request is unread
@@ -151,29 +152,31 @@ class Connection:
 
     async def forward_answers(self) -> None:
         with suppress(OSError):
-            await forward(self.link.reader, self.to_client)
+            while chunk := await self.link.reader.read(protocol.CHUNK_BYTES):
+                self.is_answered = chunk[-1] == protocol.END_OF_STREAM or protocol.ERROR in chunk
+                self.to_client.write(chunk)
+                await self.to_client.drain()
         self.to_client.close()
 
-    async def forward_requests(self, share: Share) -> tuple[Query, bytes]:
+    async def forward_requests(self, share: Share, begun: int | None = None) -> tuple[Query, bytes]:
         """Returns the next query that needs the translator, with its text."""
         packets = self.packets
         packets.reserve = lambda size: (
             share.reserve(size) if size > MAX_HELLO_BYTES + STATEMENT_START_BYTES else None
         )
         while True:
-            self.link.writer.write(packets.take())
-            await self.link.writer.drain()
-            kind = await packets.number()
+            if begun is None:
+                self.link.writer.write(packets.take())
+                await self.link.writer.drain()
+            kind, begun = begun or await packets.number(), None
             if self.link.was_reopened and kind in (protocol.QUERY, protocol.PING):
                 raise ConnectionResetError  # the client has another replica by now
             if kind in (protocol.CANCEL, protocol.PING):
                 continue
             if kind == protocol.QUERY:
                 async with asyncio.timeout(READ_TIMEOUT_S):
-                    query, size = (
-                        await protocol.read_query(packets, self.link.revision),
-                        await packets.number(),
-                    )
+                    query = await protocol.read_query(packets, self.link.revision)
+                    size = await packets.number()
                     text = await packets.read_bytes(min(size, STATEMENT_START_BYTES))
                     self.link.remember(text)
                     if needs_translator(text):
@@ -184,17 +187,26 @@ class Connection:
                     await self.link.writer.drain()
                     await packets.read_bytes(min(left, STATEMENT_START_BYTES))
                 packets.read += await packets.stream.read(protocol.CHUNK_BYTES)
-            await self.forward_blocks()
+            begun = await self.forward_blocks()
 
-    async def forward_blocks(self) -> None:
+    async def forward_blocks(self) -> int | None:
+        """A cancelled INSERT has no empty block. Its end shows only when the next packet has begun,
+        whose kind is then returned."""
         chunk, tail, kept = self.packets.take(), b"", -protocol.MAX_EMPTY_BLOCK_BYTES
         while chunk:
             self.link.writer.write(chunk)
             await self.link.writer.drain()
             tail = (tail + chunk[kept:])[kept:]
             if protocol.ENDS_WITH_EMPTY_BLOCK.search(tail):
-                return
-            chunk = await self.packets.stream.read(protocol.CHUNK_BYTES)
+                break
+            if tail[-1] != protocol.CANCEL:
+                chunk = await self.packets.stream.read(protocol.CHUNK_BYTES)
+                continue
+            [kind] = await self.packets.read_bytes(1)
+            if self.is_answered and kind in (protocol.QUERY, protocol.PING):
+                return kind
+            chunk = self.packets.take()
+        return None
 
     async def serve_query(self, query: Query, text: bytes, share: Share) -> bool:
         """Returns whether external tables follow, which are still to be forwarded."""
@@ -223,10 +235,9 @@ class Connection:
             return not is_whole
         if not is_whole:
             raise StepError(result.reply)
-        was_cancelled = self.has_cancelled and result.reply == CANCELLED
-        self.to_client.write(
-            packet_for(Answer() if was_cancelled else result)
-        )  # as the server does
+        if self.has_cancelled and result.reply == CANCELLED:
+            result = Answer()  # as the server answers
+        self.to_client.write(packet_for(result))
         if session.is_broken or self.link.was_reopened:
             raise ConnectionResetError
         return False
@@ -272,5 +283,5 @@ def login_headers(user: bytes, password: bytes) -> Pairs:
 def packet_for(answer: Answer) -> bytes:
     if answer.ok:
         return protocol.number(protocol.END_OF_STREAM)
-    message = answer.reply.text.removeprefix(f"Code: {answer.code}. ")
+    message = answer.reply.text.removeprefix(f"Code: {answer.code}. ").removesuffix(".")
     return protocol.exception(int(answer.code), message)

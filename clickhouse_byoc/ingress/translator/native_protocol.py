@@ -21,6 +21,7 @@ WITH_QUOTA_KEY, WITH_DISPLAY_NAME, WITH_PATCH, WITH_WRITTEN_ROWS = 54060, 54372,
 WITH_TEXT_SETTINGS, WITH_SECRET, WITH_TRACING, WITH_DEPTH = 54429, 54441, 54442, 54448
 WITH_START_TIME, WITH_PARALLEL_REPLICAS, WITH_ADDENDUM = 54449, 54453, 54458
 WITH_PARAMETERS, WITH_ELAPSED, WITH_TOTAL_BYTES = 54459, 54460, 54463
+ERROR = b"DB::Exception"
 IMPORTANT = 1
 MAX_SETTINGS = 10_000
 CHUNK_BYTES = 1 << 18
@@ -208,7 +209,7 @@ def string(content: bytes) -> bytes:
 
 
 def exception(code: int, message: str) -> bytes:
-    texts = (b"DB::Exception", message.encode(), b"")
+    texts = (ERROR, message.encode(), b"")
     return number(EXCEPTION) + struct.pack("<i", code) + b"".join(map(string, texts)) + b"\x00"
 
 

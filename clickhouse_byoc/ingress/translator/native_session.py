@@ -92,8 +92,11 @@ class NativeSession:
         self.is_broken = True  # also if the caller stops waiting
 
         def restore() -> Steps[bool]:
-            for text in (*(assignments or ()), b"USE " + backquote(context.database)):
+            for text in assignments or ():
                 yield from run(Question(text))
+            if (yield from read_context()) == context:  # USE needs a grant
+                return True
+            yield from run(Question(b"USE " + backquote(context.database)))
             return (yield from read_context()) == context
 
         async def reply_to(form: Form) -> Reply:

@@ -30,14 +30,19 @@ from clickhouse_byoc.sql.forms import (
     Steps,
     Wait,
     failure,
-    run,
 )
 from clickhouse_byoc.sql.limits import parse_within_limits
 from clickhouse_byoc.sql.recognition import is_insert, without_rows
 from clickhouse_byoc.sql.refusals import EXCEPTION_CODE, NETWORK_ERROR, next_form
 from clickhouse_byoc.sql.sources import await_copied_rows
 from clickhouse_byoc.sql.steps import plan_statement
-from clickhouse_byoc.sql.typed_text import helper_id, new_mark, result_record, text_record
+from clickhouse_byoc.sql.typed_text import (
+    check_record,
+    helper_id,
+    new_mark,
+    result_record,
+    text_record,
+)
 
 Parameters = Mapping[str, str | list[str]]
 
@@ -63,7 +68,7 @@ class StepSender:
             return Form(text)
         self.target = replace(self.target, mark=new_mark())
         try:
-            self.run(run(text_record(text)))
+            check_record(self.send(text_record(text)))
             plan = self.run(plan_statement(typed, context))
             return plan if isinstance(plan, Form) else self.run(plan)
         except StepError as error:

@@ -14,6 +14,7 @@ from datetime import timedelta
 
 import httpx
 import pytest
+from clickhouse_driver.block import RowOrientedBlock
 from clickhouse_driver.errors import ServerException
 
 from clickhouse_byoc.cli.errors import CliError
@@ -406,6 +407,33 @@ def test_a_statement_outlasts_a_move_of_clients_only_in_the_same_context(lab, ea
     assert bool(running.exception()) == (rows == "[1]")
     assert lab.sql("SELECT arraySort(groupArray(id)) FROM t") == rows
     assert sql("SELECT getSetting('join_use_nulls')") == [(False,)]  # on a new connection
+
+
+@pytest.mark.parametrize("way", [*PROTOCOLS, "command"])
+def test_the_profile_of_a_user_binds_only_its_own_statement(lab, way):
+    grants, copy = "SELECT, INSERT, CREATE, DROP ON *", "INSERT INTO s SELECT id FROM t"
+    limits = "SETTINGS max_result_rows = 1 CONST, log_queries = 1 CONST"
+    sql = lab.connect(way, lab.add_user(grants, limits))
+    sql(copy)
+    sql("CREATE TABLE c ENGINE = Log AS SELECT * FROM s")
+    assert lab.sql("SELECT * FROM c") == "1"
+    with pytest.raises(ERRORS, match="position 17 "):
+        sql("DROP DATABASE d SYNK")
+    reader = lab.ingress.native(user=lab.add_user("ALL ON *", "SETTINGS readonly = 1"))
+    with pytest.raises(ServerException, match="Code: 164"):
+        reader.execute(f"INSERT INTO {lab.db}.s SELECT id FROM {lab.db}.t")
+
+
+def test_the_statement_after_a_cancelled_insert_is_translated(lab):
+    client = lab.ingress.native(database=lab.db)
+    client.execute("SELECT 1")
+    client.connection.send_query("INSERT INTO s SETTINGS async_insert = 0 VALUES")
+    client.connection.send_external_tables(None)
+    client.receive_sample_block()
+    client.connection.send_data(RowOrientedBlock([("id", "UInt64")], [(1,)]))
+    client.cancel()
+    client.execute("CREATE TABLE c (id UInt8) ENGINE = Log")
+    assert "Replicated" in lab.on("c", "SHOW CREATE c")
 
 
 def test_a_table_from_a_query_reports_its_rows(lab):
