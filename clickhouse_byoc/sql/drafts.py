@@ -13,6 +13,7 @@ from clickhouse_byoc.sql.dropping import TOO_LARGE_TO_DROP, check_sizes, list_ob
 from clickhouse_byoc.sql.forms import (
     CANCELLED,
     NOT_IMPLEMENTED,
+    UNKNOWN_TABLE,
     Cleanup,
     Copy,
     Form,
@@ -29,7 +30,7 @@ from clickhouse_byoc.sql.sources import find_sources
 from clickhouse_byoc.sql.statement import Statement, quote
 
 NEW_TABLE_PREFIX = b"_byoc_new_"
-TABLE_EXISTS, UNKNOWN_TABLE, ABORTED = "57", "60", "236"
+TABLE_EXISTS, ABORTED = "57", "236"
 UNKNOWN_OUTCOMES = ("159", "210", "341", "394", "999")
 """After a timeout, a lost connection or a KILL, a replicated statement can still take effect."""
 RESULT_FORMATS = (b"Native", b"Null", b"JSON", b"JSONEachRow", b"TSV", b"TabSeparated")

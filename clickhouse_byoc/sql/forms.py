@@ -11,12 +11,14 @@ from collections.abc import Generator, Mapping
 from dataclasses import dataclass, field
 from typing import Any, TypeVar
 
-NOT_IMPLEMENTED, UNKNOWN_DATABASE, INCORRECT_DATA = "48", "81", "117"
+NOT_IMPLEMENTED, UNKNOWN_TABLE, UNKNOWN_DATABASE, INCORRECT_DATA = "48", "60", "81", "117"
 TIMEOUT_EXCEEDED, ACCESS_DENIED = "159", "497"
 VALUE_FORMAT = {b"x-clickhouse-format": b"TSVRaw"}
 """The HTTP header of a question. Unlike `default_format`, it overrides a session's format."""
 WHOLE_ANSWER = {"wait_end_of_query": "1", "http_write_exception_in_output_format": "0"}
 """With these HTTP parameters, every error appears in the headers, with a plain-text message."""
+IN_BACKGROUND = b"run_query_in_background"
+"""No step gets this setting, with which the server answers before it has run."""
 QUESTION_TIMEOUT_S = 330
 """The first question may have to wake a service, for which the activator waits five minutes."""
 WHOLE_RESULT = (

@@ -13,6 +13,7 @@ from clickhouse_byoc.sql.forms import (
     ACCESS_DENIED,
     CANCELLED,
     TIMEOUT_EXCEEDED,
+    UNKNOWN_TABLE,
     Page,
     Pause,
     StepError,
@@ -36,7 +37,6 @@ MAX_FILTER_BYTES = 32 << 10
 """With more names, the server lists all tables: the question must stay below `max_query_size`."""
 NOT_ALLOWED = (ACCESS_DENIED, "164", "452", "516")
 """The user lacks a grant or may not change a setting, or its password changed after the login."""
-UNKNOWN_TABLE = "60"
 SYSTEM_DATABASES = ("system", "information_schema", "INFORMATION_SCHEMA")
 COLUMNS = (
     *(b"database", b"name", b"uuid", b"engine"),
@@ -117,9 +117,13 @@ def find_sources(statement: Statement, context: Context, first: int = 0) -> Step
 def possible_names(statement: Statement, first: int = 0) -> Steps[set[bytes]]:
     """Adds the values of parameters, such as {table:Identifier}, to the names in the text."""
     names = names_in(statement, first)
-    types = (b"Identifier", b"String") if b"merge" in names else (b"Identifier",)
     starts = (i for i in range(first, len(statement.tokens)) if statement.text_at(i) == b"{")
-    for name in {statement.text_at(i + 1) for i in starts if statement.text_at(i + 3) in types}:
+    for name in {
+        statement.text_at(index + 1)
+        for index in starts  # other parameters may be secrets, which the query log would show
+        if statement.text_at(index + 3) == b"Identifier"
+        or statement.has_words(max(index - 2, 0), b"MERGE")
+    }:
         try:
             value = str((yield from select(b"{%s:String}" % name))).encode()
             names |= {value, *value.split(b".", 1)}

@@ -14,6 +14,7 @@ from clickhouse_byoc.sql.databases import database_statement, on_all_replicas
 from clickhouse_byoc.sql.drafts import create_filled, filled_table
 from clickhouse_byoc.sql.dropping import check_database_removal, emptying_statements
 from clickhouse_byoc.sql.forms import (
+    IN_BACKGROUND,
     NOT_IMPLEMENTED,
     Form,
     Remainder,
@@ -24,7 +25,7 @@ from clickhouse_byoc.sql.forms import (
     run,
     select,
 )
-from clickhouse_byoc.sql.mutations import starts_settings, uses_local_parts
+from clickhouse_byoc.sql.mutations import own_settings, starts_settings, uses_local_parts
 from clickhouse_byoc.sql.populate import populated_view
 from clickhouse_byoc.sql.refusals import UNKNOWN_STORAGE, shared_form
 from clickhouse_byoc.sql.sources import await_sources, possible_names
@@ -55,6 +56,8 @@ def plan_statement(typed: Statement, context: Context) -> Steps[Plan]:
             return Form(typed.text)
         if typed.find(b"PARALLEL", b"WITH"):
             raise failure(NOT_IMPLEMENTED, "Send this statement alone, without PARALLEL WITH.")
+        if IN_BACKGROUND.decode() in dict(own_settings(typed)):
+            raise failure(NOT_IMPLEMENTED, "This statement cannot run in the background.")
         return steps
     if not reason and form == Form(typed.text):
         return form

@@ -38,6 +38,7 @@ def test_only_a_table_in_a_shared_database_is_translated(rest):
         (b"CREATE TABLE t (d Date) ENGINE = MergeTree(d, (n, d), 8192)", {}, "PARTITION BY"),
         (b"RENAME TABLE a TO b, c TO other.c", {}, "another database"),
         (REPLACE + b" PARALLEL WITH DROP TABLE u", {}, "alone"),
+        (REPLACE + b" SETTINGS run_query_in_background = 1", {}, "background"),
         (b"DROP TABLE u PARALLEL WITH DROP DATABASE d", {}, "alone"),
         (b"DROP DATABASE {d:Identifier}", {rb"d:String": "default"}, "defines the warehouse"),
         (b"DROP DATABASE d", {OBJECTS: [["t", "TABLE", "50000000001", ""]]}, "50000000000"),

@@ -15,6 +15,7 @@ from clickhouse_byoc.contract.ports import HTTP_PORT
 from clickhouse_byoc.ingress.translator.answers import MAX_ANSWER_BYTES, Answer, no_answer
 from clickhouse_byoc.sql.context import Context, carries_to_questions
 from clickhouse_byoc.sql.forms import (
+    IN_BACKGROUND,
     QUESTION_TIMEOUT_S,
     VALUE_FORMAT,
     WHOLE_ANSWER,
@@ -81,26 +82,18 @@ class HttpSession:
         if isinstance(form, Page):
             return await self.request("GET", form.text, [], b"")
         settings = {"wait_end_of_query": "1", **form.settings}  # so that headers show each error
-        headers, parameters = self.headers, self.parameters
-        is_plain = isinstance(form, Question) or (
-            self.attachment is None and isinstance(form, Record)
-        )
-        if is_plain:
-            headers, parameters = without(headers, BODY_FORMATS), without(parameters, BODY_FORMATS)
+        headers = self.headers
+        parameters: Pairs = without(self.parameters, [IN_BACKGROUND])
         if isinstance(form, Question):
             headers = [*(p for p in headers if p[0] in QUESTION_HEADERS), *VALUE_FORMAT.items()]
-            parameters = [
-                pair
-                for pair in parameters
-                if pair[0] in LOGIN_PARAMETERS or carries_to_questions(pair[0].decode("latin-1"))
-            ]
-            parameters = [p for p in parameters if uses(form.text, p[0])]
+            parameters = [pair for pair in parameters if is_needed(pair[0], form)]
             settings["query_id"] = helper_id()
         if isinstance(form, Record) or WHOLE_ANSWER.items() <= form.settings.items():
             headers, parameters = without(headers, COMPRESSION), without(parameters, COMPRESSION)
         headers = override(headers, {MARK_HEADER.decode(): mark}) if mark else headers
         parameters = override(parameters, settings)
-        if self.attachment is None or is_plain:
+        if self.attachment is None or isinstance(form, Question):
+            headers, parameters = without(headers, BODY_FORMATS), without(parameters, BODY_FORMATS)
             return await self.post(headers, parameters, form.text)
         return await self.post(headers, [*parameters, (b"query", form.text)], self.attachment)
 
@@ -137,9 +130,10 @@ class HttpSession:
         )
 
 
-def uses(text: bytes, name: bytes) -> bool:
-    """The query parameters of a native client can be too long for a URL."""
-    return b"{" in text or not name.startswith(b"param_")
+def is_needed(parameter: bytes, question: Question) -> bool:
+    if parameter.startswith(b"param_"):  # those of a native client can be too long for a URL
+        return b"{" in question.text
+    return parameter in LOGIN_PARAMETERS or carries_to_questions(parameter.decode("latin-1"))
 
 
 def new_transport() -> httpx.AsyncBaseTransport:

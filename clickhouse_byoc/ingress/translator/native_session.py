@@ -31,6 +31,7 @@ from clickhouse_byoc.ingress.translator.native_protocol import (
 from clickhouse_byoc.sql.context import Context, backquote, carries_to_questions, read_context
 from clickhouse_byoc.sql.forms import (
     CANCELLED,
+    IN_BACKGROUND,
     WHOLE_ANSWER,
     Copy,
     Form,
@@ -140,7 +141,7 @@ class NativeSession:
         added = {
             n.encode(): v.encode() for n, v in chosen.items() if n not in (*WHOLE_ANSWER, "profile")
         }
-        settings = [each for each in query.settings if each.name not in added]
+        settings = [each for each in query.settings if each.name not in (*added, IN_BACKGROUND)]
         return replace(
             query,
             id=query_id,

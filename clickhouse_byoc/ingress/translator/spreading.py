@@ -11,7 +11,15 @@ from clickhouse_byoc.ingress.translator.answers import Answer
 from clickhouse_byoc.ingress.translator.client import Client
 from clickhouse_byoc.ingress.translator.syncing import sync_or_catch_up
 from clickhouse_byoc.sql.context import Context, Table
-from clickhouse_byoc.sql.forms import TIMEOUT_EXCEEDED, Form, StepError, Steps, failure, select_rows
+from clickhouse_byoc.sql.forms import (
+    TIMEOUT_EXCEEDED,
+    WHOLE_ANSWER,
+    Form,
+    StepError,
+    Steps,
+    failure,
+    select_rows,
+)
 from clickhouse_byoc.sql.scopes import WAYS_OUT, Scope, kind_of
 from clickhouse_byoc.sql.sources import SYNC_TIMEOUT_S, find_sources
 from clickhouse_byoc.sql.statement import Statement, quote
@@ -32,7 +40,7 @@ async def run_in_scope(client: Client, typed: Statement, scope: Scope) -> Answer
     own = client.replica
     reloads = kind == "SYSTEM RELOAD DICTIONARY"
     sources = await client.ask(dictionary_sources(statement, client.context)) if reloads else ()
-    elsewhere = Form(form.text, await read_session_settings(client, own))
+    elsewhere = Form(form.text, await read_session_settings(client, own) | WHOLE_ANSWER)
     started_s = time.monotonic()
     await client.ask(sync_or_catch_up(sources, SYNC_TIMEOUT_S))
     answer = await client.run(form)

@@ -14,6 +14,7 @@ from clickhouse_byoc.operations.sql.target import Target
 from clickhouse_byoc.sql.context import Context, carries_to_questions, read_context
 from clickhouse_byoc.sql.forms import (
     CANCELLED,
+    IN_BACKGROUND,
     QUESTION_TIMEOUT_S,
     VALUE_FORMAT,
     WHOLE_ANSWER,
@@ -97,6 +98,7 @@ class StepSender:
     def post(self, form: Form) -> Reply:
         """A lost connection and Ctrl-C become replies, so that the steps can clean up."""
         parameters = {"query_id": str(uuid.uuid4()), **self.parameters_for(form), **WHOLE_ANSWER}
+        parameters.pop(IN_BACKGROUND.decode(), None)
         is_question = isinstance(form, Question)
         headers = self.target.login() | VALUE_FORMAT if is_question else self.target.headers()
         timeout = httpx.Timeout(10, read=QUESTION_TIMEOUT_S if is_question else None)

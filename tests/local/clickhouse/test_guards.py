@@ -424,6 +424,26 @@ def test_the_profile_of_a_user_binds_only_its_own_statement(lab, way):
         reader.execute(f"INSERT INTO {lab.db}.s SELECT id FROM {lab.db}.t")
 
 
+def test_no_step_runs_in_the_background(lab):
+    before, setting = lab.state(), {"run_query_in_background": 1}
+    text = "REPLACE TABLE t ORDER BY id AS SELECT throwIf(number = 0) AS id FROM numbers(1)"
+    for way, options in (("https", setting), ("native", {"settings": setting})):
+        with pytest.raises(ERRORS, match="Code: 395"):
+            lab.connect(way)(text, **options)
+    assert lab.state() == before
+
+
+def test_a_table_is_created_from_an_external_table(lab):
+    lab.hold_back_row()
+    sql, text = lab.ingress.connect(), "CREATE TABLE c ENGINE = Log AS SELECT id + n FROM s, given"
+    form = httpx.Request("POST", "/", files={"given": b"1"})
+    headers, more = {"Content-Type": form.headers["Content-Type"]}, {"given_structure": "n UInt8"}
+    lab.finish_after(
+        lambda query: sql.post(form.read(), headers, query=query, database=lab.db, **more), text
+    )
+    assert lab.sql("SELECT * FROM c") == "8"
+
+
 def test_the_statement_after_a_cancelled_insert_is_translated(lab):
     client = lab.ingress.native(database=lab.db)
     client.execute("SELECT 1")
