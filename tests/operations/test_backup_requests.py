@@ -207,6 +207,7 @@ def test_a_recovery_that_the_controller_refuses_is_an_error(cluster: Objects) ->
 
 def test_a_recovery_has_ended_when_its_own_services_serve(cluster: Objects) -> None:
     cluster.put(SERVICE, "other", PRIMARY | {"warehouse": "pond"}, phase="Degraded")
+    cluster.put(SERVICE, "unreadable", {"warehouse": "pond", "role": "unknown"})
     recovery_in(cluster, "Done").wait("1", AT_ONCE)
     cluster.put(SERVICE, "reports", READER, phase="Degraded")
     with pytest.raises(OperationError, match="reports: not done"):

@@ -8,6 +8,7 @@ from datetime import timedelta
 
 from clickhouse_byoc.contract.keeper_recovery import RecoveryPhase
 from clickhouse_byoc.contract.names import RECOVER_KEEPER
+from clickhouse_byoc.contract.outline import warehouse_name_of
 from clickhouse_byoc.errors import OperationError
 from clickhouse_byoc.operations.cluster import SERVICE, WAREHOUSE
 from clickhouse_byoc.operations.services.state import describe
@@ -72,12 +73,12 @@ class KeeperRecovery:
         if recovery is not None and recovery.phase is RecoveryPhase.REFUSED:
             raise self.refusal(recovery.message)
         cluster, namespace = self.warehouses.cluster, self.warehouses.namespace
-        for service in map(service_view, cluster.list(SERVICE, namespace)):
-            if service.warehouse == self.name:
+        for service in cluster.list(SERVICE, namespace):
+            if warehouse_name_of(service) == self.name:
                 wait_until(
                     cluster,
                     SERVICE,
-                    service.name,
+                    service["metadata"]["name"],
                     namespace,
                     read=service_view,
                     describe=lambda view: f"{view.name}: {describe(view)}",
