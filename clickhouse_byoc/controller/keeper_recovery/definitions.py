@@ -71,7 +71,11 @@ class SecretCopies:
         try:
             copy = json.loads(zlib.decompress(base64.b64decode(found["data"]["definitions"])))
         except (KeyError, ValueError, zlib.error):
-            raise ClusterError(f"Secret {warehouse.keeper_copy_name} is damaged") from None
+            raise ClusterError(
+                f"Secret {warehouse.keeper_copy_name} is damaged. If Keeper has its data, delete"
+                " the Secret to get a new copy. Otherwise put back a saved Secret, or delete it to"
+                " recover without users and other definitions"
+            ) from None
         if copy["warehouse"] != warehouse.uid:
             return None
         nodes = {path: data.encode("latin-1") for path, data in copy["nodes"].items()}
