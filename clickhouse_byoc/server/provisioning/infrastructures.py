@@ -33,6 +33,7 @@ from clickhouse_byoc.server.database.tables.infrastructure import (
     InfrastructureDraft,
     InfrastructureState,
     RunOperation,
+    select_existing,
 )
 from clickhouse_byoc.server.database.tables.organization import Activity, Organization
 from clickhouse_byoc.server.provisioning.new_infrastructure import (
@@ -237,12 +238,8 @@ class Infrastructures:
                 raise duplicate_error(request, first.deployment, first.region_id)
 
     def _in_account(self, request: NewInfrastructure) -> Select[Infrastructure]:
-        return select(Infrastructure).where(
-            Infrastructure.cloud_provider == request.cloud,
-            Infrastructure.account_id == request.account,
-            Infrastructure.deployment == self.projects.settings.provisioning.deployment,
-            Infrastructure.state != InfrastructureState.TERMINATED,
-        )
+        deployment = self.projects.settings.provisioning.deployment
+        return select_existing(request.cloud, request.account, deployment)
 
     def _asked_by(self, organization_id: UUID, request: NewInfrastructure) -> NewInfrastructure:
         return replace(request, organization=organization_id, is_shared=self.is_shared())

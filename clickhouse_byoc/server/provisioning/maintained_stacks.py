@@ -18,6 +18,7 @@ from clickhouse_byoc.server.database.tables.base import now
 from clickhouse_byoc.server.database.tables.infrastructure import (
     Infrastructure,
     InfrastructureState,
+    select_existing,
 )
 from clickhouse_byoc.server.provisioning.runs.queue import (
     open_runs,
@@ -64,15 +65,8 @@ def register(
 def refuse_second_registration(
     session: Session, organization_id: UUID, facts: StackFacts, known: Infrastructure | None
 ) -> None:
-    other = session.scalar(
-        select(Infrastructure).where(
-            Infrastructure.cloud_provider == facts.cloud,
-            Infrastructure.account_id == facts.account,
-            Infrastructure.region_id == facts.region,
-            Infrastructure.deployment == facts.name,
-            Infrastructure.state != InfrastructureState.TERMINATED,
-        )
-    )
+    same_name = select_existing(facts.cloud, facts.account, facts.name)
+    other = session.scalar(same_name.where(Infrastructure.region_id == facts.region))
     if other is None or other is known:
         return
     problem = f"The control plane already has the deployment {facts.name!r}"

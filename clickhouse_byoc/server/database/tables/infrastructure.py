@@ -7,7 +7,7 @@ from datetime import datetime
 from enum import StrEnum
 from typing import Any
 
-from sqlalchemy import ForeignKey, Index, text
+from sqlalchemy import ForeignKey, Index, Select, select, text
 from sqlalchemy.orm import Mapped, mapped_column
 
 from clickhouse_byoc.server.database.tables.base import Table, now
@@ -150,3 +150,13 @@ class KnownCluster(Table):
     seen_at: Mapped[datetime]
     documents: Mapped[dict[str, Any]]
     """Lists of Kubernetes objects by kind."""
+
+
+def select_existing(cloud: str, account: str, deployment: str) -> Select[Infrastructure]:
+    """Selects the deployments with this name in all regions of an account."""
+    return select(Infrastructure).where(
+        Infrastructure.cloud_provider == cloud,
+        Infrastructure.account_id == account,
+        Infrastructure.deployment == deployment,
+        Infrastructure.state != InfrastructureState.TERMINATED,
+    )
