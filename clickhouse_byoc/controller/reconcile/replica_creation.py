@@ -17,7 +17,7 @@ from clickhouse_byoc.scaling.steps import Action, Step
 AWAITS_SOURCE = "waiting for a replica that is in sync, to seed the new ones from it"
 
 
-def find_sources(step: Step, context: StepContext) -> tuple[Step, StepContext]:
+def probe_sources(step: Step, context: StepContext) -> tuple[Step, StepContext]:
     """Probes the replicas that could seed new ones. The step waits if they may be in sync soon,
     because a copy takes far longer."""
     if step.action is not Action.MAKE or not warehouse_of(context).seeding:

@@ -25,7 +25,7 @@ from clickhouse_byoc.controller.reconcile.client_mover import ClientMover, next_
 from clickhouse_byoc.controller.reconcile.fallback_config import config_for_new_replicas
 from clickhouse_byoc.controller.reconcile.journal import Journal
 from clickhouse_byoc.controller.reconcile.keeper.reports import HttpKeeperReports, KeeperReports
-from clickhouse_byoc.controller.reconcile.replica_creation import find_sources
+from clickhouse_byoc.controller.reconcile.replica_creation import probe_sources
 from clickhouse_byoc.controller.reconcile.replica_reports import ReplicaReports
 from clickhouse_byoc.controller.reconcile.replica_steps import take_step
 from clickhouse_byoc.controller.reconcile.service_inputs import (
@@ -144,7 +144,7 @@ def reconcile_service(key: Key, world: World) -> timedelta | None:
                 return None
             reported, now = found[1], world.clock()
             view, decision = observe_and_decide(*found, world, now)
-        step, context = find_sources(decision.step, step_context(view, decision, world, now))
+        step, context = probe_sources(decision.step, step_context(view, decision, world, now))
         if step is not decision.step and decision.op:
             decision = replace(decision, step=step, op=replace(decision.op, message=step.message))
         mover = ClientMover(context=context, seen=view.seen.replicas, clock=world.clock)
