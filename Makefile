@@ -5,7 +5,7 @@
 #   CLICKHOUSE=genuine   with the official server and Keeper; also for the tests
 # make check   lint, types and the fast tests         make test            also on a running stack
 # make suite NAME=...   one of tests/suites.toml      make docs            the manual as a site
-# make test-all        what this commit has not passed yet; MINUTES=N starts only what fits
+# make test-all        what this commit has not passed yet; MINUTES=N does a part
 # make release-check   a row for each suite; fails unless this commit has passed them all
 PYTHON ?= python3
 VENV := .venv

@@ -90,7 +90,10 @@ def parser() -> argparse.ArgumentParser:
         "test-all", help="the tier `test` and the suites that this code has not passed"
     )
     everything.add_argument(
-        "--minutes", type=float, default=float("inf"), help="start only suites that fit into this"
+        "--minutes",
+        type=float,
+        default=float("inf"),
+        help="after the first, start only suites that fit",
     )
     for command in (everything, add("release-check", help="whether this code has passed them all")):
         about = "also count runs on this or a later commit, if no change since selects the suite"
