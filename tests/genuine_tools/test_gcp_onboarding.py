@@ -202,9 +202,13 @@ def test_the_remedies_of_preflight_fix_what_it_finds(proxy: GoogleProxy, shell: 
         policy = {"version": 3, "bindings": [binding]}
         post(proxy.cloud, f"{resource}:setIamPolicy", {"policy": policy})
 
-    for check in (check_services, check_shared_vpc, check_own_keys):
+    for check, outcome in (
+        (check_services, Outcome.PROBLEM),
+        (check_shared_vpc, Outcome.UNKNOWN),  # a role that a policy lacks may be inherited
+        (check_own_keys, Outcome.UNKNOWN),
+    ):
         found = list(check(config, as_owner(proxy)))
-        assert {each.outcome for each in found} == {Outcome.PROBLEM}
+        assert {each.outcome for each in found} == {outcome}
         for each in found:
             shell.check(each.remedy.split("`")[1])
         assert {each.outcome for each in check(config, as_owner(proxy))} == {Outcome.OK}
