@@ -142,6 +142,13 @@ def test_all_tests_continue_where_they_stopped(monkeypatch, tmp_path: Path) -> N
         runs.command("test-all")
 
 
+def test_the_advice_keeps_the_earlier_commit(monkeypatch, tmp_path: Path, capsys) -> None:
+    runs = FakeRuns(monkeypatch, tmp_path)
+    monkeypatch.setattr(commands, "read_earlier_code", lambda _: [])
+    assert runs.command("release-check", "--since", "c0") == 1
+    assert "`make test-all SINCE=c0` runs only those." in capsys.readouterr().out
+
+
 def test_ci_is_red_until_each_failed_suite_has_passed(monkeypatch, tmp_path: Path) -> None:
     """Without time, it runs one suite."""
     runs = FakeRuns(monkeypatch, tmp_path)

@@ -123,9 +123,8 @@ def check_release(since: str | None) -> int:
             print(f"{row.suite.name} skipped {skip}")
     commit, missing = git("rev-parse", "--short=8", "HEAD"), sum(not row.is_proved for row in found)
     if missing:
-        print(
-            f"{commit} has not passed {missing} of {len(found)}. `make test-all` runs only those."
-        )
+        command = f"make test-all SINCE={since}" if since else "make test-all"
+        print(f"{commit} still has to pass {missing} of {len(found)}. `{command}` runs only those.")
     elif since:
         print(f"{commit} has passed what the changes since {since} select. The rest passed before.")
     else:
