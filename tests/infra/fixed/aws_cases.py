@@ -117,6 +117,7 @@ CASES = Cases(
             Edits({"storage.backupReplica": {"region": "eu-west-1", "keyArn": key(9, "eu-west-1")},
                    "access.backupReplicaRegion": "eu-west-1"})
         ],
+        "storage.backupReplica.expiryDays": [90],
         "storage.backupReplica.keyArn": [key(19, "us-west-2")],
         "retention.controlPlaneLogDays": [30],
         "retention.flowLogDays": [14],

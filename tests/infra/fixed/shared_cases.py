@@ -90,6 +90,8 @@ VALUES: Mapping[str, Sequence[Any]] = {
     "warehouses[].name": ["other"],
     "warehouses[].version": ["26.10"],
     "warehouses[].volumeGib": [200],
+    "warehouses[].seeding": [True, False],
+    "warehouses[].garbage": ["delete", "ignore"],
     "warehouses[].services[].name": ["other"],
     "warehouses[].services[].role": [
         Edits({"warehouses.0.services.0.role": "secondary",
@@ -98,6 +100,7 @@ VALUES: Mapping[str, Sequence[Any]] = {
     "warehouses[].services[].memoryGib": [12],
     "warehouses[].services[].maxMemoryGib": [12],
     "warehouses[].services[].allowedCidrs": [["10.0.0.0/8"]],
+    "warehouses[].services[].routing": ["spread", "single"],
     "warehouses[].services[].mysql": [
         Edits({"warehouses.0.services.0.mysql": True, "endpoints.mysql": True})
     ],

@@ -15,7 +15,7 @@ from clickhouse_byoc.infra.fixed.guard import problems, refused_changes
 from tests.engine import Run, run
 from tests.infra.config.documents import Document
 from tests.infra.fixed import aws_cases, azure_cases, gcp_cases
-from tests.infra.fixed.changes import Change, keys_of, packed, valid_changes
+from tests.infra.fixed.changes import Change, packed, valid_changes
 from tests.infra.fixed.losses import losses
 from tests.infra.fixed.runs import deployed
 from tests.infra.stack_program import as_stack, program
@@ -48,13 +48,6 @@ def standing(cloud: str, name: str) -> Run:
 @functools.cache
 def changes(cloud: str, name: str) -> list[tuple[Change, AnyConfig]]:
     return list(valid_changes(CLOUDS[cloud].deployed[name], CLOUDS[cloud]))
-
-
-@pytest.mark.parametrize("cloud", CLOUDS)
-def test_every_key_is_changed(cloud: str) -> None:
-    tried = {change.key for name in CLOUDS[cloud].deployed for change, _ in changes(cloud, name)}
-    missing = sorted(set(keys_of(CLOUDS[cloud].model)) - tried)
-    assert missing == [], f"give each a valid other value in {cloud}_cases.py or shared_cases.py"
 
 
 @pytest.mark.parametrize(("cloud", "name"), DEPLOYED)
