@@ -205,6 +205,13 @@ def test_a_recovery_that_the_controller_refuses_is_an_error(cluster: Objects) ->
         recovery_in(cluster, "Refused").wait("1", AT_ONCE)
 
 
+def test_only_its_own_services_keep_a_warehouse(cluster: Objects) -> None:
+    cluster.put(SERVICE, "unreadable", {"warehouse": "pond", "role": "unknown"})
+    Warehouses(cluster=cluster).refuse_while_served("empty")
+    with pytest.raises(OperationError, match="Warehouse lake has services"):
+        Warehouses(cluster=cluster).refuse_while_served("lake")
+
+
 def test_a_recovery_has_ended_when_its_own_services_serve(cluster: Objects) -> None:
     cluster.put(SERVICE, "other", PRIMARY | {"warehouse": "pond"}, phase="Degraded")
     cluster.put(SERVICE, "unreadable", {"warehouse": "pond", "role": "unknown"})

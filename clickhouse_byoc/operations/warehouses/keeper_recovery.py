@@ -8,7 +8,6 @@ from datetime import timedelta
 
 from clickhouse_byoc.contract.keeper_recovery import RecoveryPhase
 from clickhouse_byoc.contract.names import RECOVER_KEEPER
-from clickhouse_byoc.contract.outline import warehouse_name_of
 from clickhouse_byoc.errors import OperationError
 from clickhouse_byoc.operations.cluster import SERVICE, WAREHOUSE
 from clickhouse_byoc.operations.services.state import describe
@@ -73,19 +72,18 @@ class KeeperRecovery:
         if recovery is not None and recovery.phase is RecoveryPhase.REFUSED:
             raise self.refusal(recovery.message)
         cluster, namespace = self.warehouses.cluster, self.warehouses.namespace
-        for service in cluster.list(SERVICE, namespace):
-            if warehouse_name_of(service) == self.name:
-                wait_until(
-                    cluster,
-                    SERVICE,
-                    service["metadata"]["name"],
-                    namespace,
-                    read=service_view,
-                    describe=lambda view: f"{view.name}: {describe(view)}",
-                    reached=is_at_rest,
-                    timeout=timeout,
-                    progress=progress,
-                )
+        for service in self.warehouses.service_documents(self.name):
+            wait_until(
+                cluster,
+                SERVICE,
+                service["metadata"]["name"],
+                namespace,
+                read=service_view,
+                describe=lambda view: f"{view.name}: {describe(view)}",
+                reached=is_at_rest,
+                timeout=timeout,
+                progress=progress,
+            )
 
 
 def is_at_rest(view: ServiceView | None) -> bool:

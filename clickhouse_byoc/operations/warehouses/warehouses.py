@@ -14,6 +14,7 @@ from clickhouse_byoc.contract.limits import KEEPER_MEMBERS
 from clickhouse_byoc.contract.names import FACTS, GROUP, NAMESPACE, SYSTEM_NAMESPACE
 from clickhouse_byoc.contract.new_warehouse import EXPLICIT_CHOICE, new_warehouse_spec
 from clickhouse_byoc.contract.objects import warehouse_from
+from clickhouse_byoc.contract.outline import warehouse_name_of
 from clickhouse_byoc.contract.schemas.defaults import field_of
 from clickhouse_byoc.contract.unreadable import parse_readable
 from clickhouse_byoc.contract.version_range import is_too_old, why_out_of_range
@@ -150,11 +151,15 @@ class Warehouses:
     def delete(self, name: str) -> None:
         self.cluster.delete(WAREHOUSE, name, self.namespace)
 
+    def service_documents(self, name: str) -> list[Document]:
+        """They are not parsed, so an unreadable service of another warehouse does no harm."""
+        found = self.cluster.list(SERVICE, self.namespace)
+        return [each for each in found if warehouse_name_of(each) == name]
+
     def refuse_while_served(self, name: str) -> None:
         """Raises OperationError with the services in deletion order: the primary is last."""
-        found = [service_view(each) for each in self.cluster.list(SERVICE, self.namespace)]
         served = sorted(
-            (each for each in found if each.warehouse == name),
+            map(service_view, self.service_documents(name)),
             key=lambda each: (each.role == "primary", each.name),
         )
         if served:
