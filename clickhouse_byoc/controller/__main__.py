@@ -102,6 +102,7 @@ class Controller:
     restores: table_restores.TableRestores
     lease: Lease
     cloud: Cloud
+    has_monitoring: bool
     started: bool = False
     """This is False while another controller holds the lease and this one waits."""
 
@@ -149,9 +150,10 @@ class Controller:
                 asyncio.create_task(
                     check_forever(self.restores.due, self.operator.may_act, table_restores.EVERY)
                 ),
-                asyncio.create_task(expand_forever(self.kube, self.lease)),
                 asyncio.create_task(keep_draining(self.kube, self.cloud, self.operator.may_act)),
             ]
+            if self.has_monitoring:  # otherwise it has no right to look at those volumes
+                tasks.append(asyncio.create_task(expand_forever(self.kube, self.lease)))
             try:
                 await stop_requested.wait()
             finally:
@@ -276,6 +278,7 @@ def build_controller(
             clock=now,
         ),
         lease=lease,
+        has_monitoring=bool(args.prometheus_url),
         cloud=find_cloud(args.cloud),
     )
 
