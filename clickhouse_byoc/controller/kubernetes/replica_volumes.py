@@ -60,12 +60,12 @@ class KubeReplicaVolumes:
     def with_prospect(
         self, service: Service, warehouse: Warehouse | None, one: ReplicaObservation
     ) -> ReplicaObservation:
-        """Adds whether it can be rebuilt. Kubernetes deletes the objects of a deleted service, and
-        a claim that is older than the warehouse belongs to an earlier one of that name."""
+        """Adds whether it can be rebuilt. A claim that is older than the warehouse belongs to an
+        earlier one of that name."""
         seen = one.seen
         born, founded = seen.volume_created_at, warehouse.created_at if warehouse else None
         foreign = born is not None and founded is not None and born < founded
-        if service.deleting or warehouse is None or foreign:
+        if warehouse is None or foreign:
             return replace(one, seen=replace(seen, rebuildable=False))
         if seen.whole and seen.rebuildable and self.is_torn(service, seen):
             return replace(one, seen=replace(seen, whole=False))
@@ -73,15 +73,21 @@ class KubeReplicaVolumes:
 
     def is_torn(self, service: Service, replica: ReplicaSeen) -> bool:
         """Returns whether a pod that does not get ready has an earlier definition, or lacks its
-        Secret. Secrets cannot be watched, so this is checked only for such a pod."""
-        name, namespace = own_secret_name(service, replica.rid), service.namespace
+        Secret. Secrets cannot be watched, so this is checked only for such a pod, and during the
+        deletion of the service, which may take the Secret before the server's last start."""
+        if service.deleting and self.lacks_secret(service, replica.rid):
+            return True
         born = replica.pod_created_at
         if replica.pod is not PodPhase.STARTING or not born or self.clock() - born < USUAL_START:
             return False
-        pod = self.kube.find("Pod", namespace, service.pod_name(replica.rid))
+        pod = self.kube.find("Pod", service.namespace, service.pod_name(replica.rid))
         if pod and hash_of(pod) != replica.spec_hash.removesuffix(OUTDATED):
             return True
-        main = self.kube.read("StatefulSet", namespace, service.replica_name(replica.rid))
+        return self.lacks_secret(service, replica.rid)
+
+    def lacks_secret(self, service: Service, rid: str) -> bool:
+        name, namespace = own_secret_name(service, rid), service.namespace
+        main = self.kube.read("StatefulSet", namespace, service.replica_name(rid))
         volumes = main["spec"]["template"]["spec"]["volumes"] if main else ()
         sources = (one for each in volumes for one in each.get("projected", {}).get("sources", ()))
         mounted = any(source.get("secret", {}).get("name") == name for source in sources)

@@ -37,7 +37,7 @@ def take_step(step: Step, context: StepContext) -> None:
             cluster.set_finalizer(service, present=False)
         case Action.ENSURE_OBJECTS:
             cluster.ensure_service_objects(service)
-            if context.warehouse is not None:
+            if context.warehouse is not None and not service.deleting:
                 cluster.ensure_settings(context.deployment, context.warehouse, service)
         case Action.MAKE:
             create_replicas(step.count, context)
@@ -64,11 +64,13 @@ def start(context: StepContext, rid: str) -> None:
 
 
 def rebuild(context: StepContext, rid: str) -> None:
-    service, cluster = context.service, context.cluster
+    service, cluster, warehouse = context.service, context.cluster, warehouse_of(context)
+    if service.deleting:
+        wanted = cluster.own_configs.wanted(warehouse, service)
+        service = replace(service.without_tls_if_deleted, replica_config=wanted)
     if service.replica_config.problem:
         service = replace(service, replica_config=cluster.own_configs.of_replica(service, rid))
-    replica = context.replicas[rid]
-    cluster.volumes.rebuild(context.deployment, warehouse_of(context), service, replica)
+    cluster.volumes.rebuild(context.deployment, warehouse, service, context.replicas[rid])
 
 
 def begin_repair(context: StepContext, rid: str) -> None:

@@ -24,11 +24,11 @@ from clickhouse_byoc.warehouses.server.storage_profiles import uses_bucket
 def objects_differ(
     cluster: Cluster, deployment: Deployment, warehouse: Warehouse | None, service: Service
 ) -> bool:
-    if service.deleting:
-        return False
     if cluster.service_objects_differ(service):
         return True
-    return warehouse is not None and cluster.settings_differ(deployment, warehouse, service)
+    if warehouse is None or service.deleting:
+        return False
+    return cluster.settings_differ(deployment, warehouse, service)
 
 
 def with_deployment_addresses(service: Service, deployment: Deployment) -> Service:

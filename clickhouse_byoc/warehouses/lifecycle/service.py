@@ -159,12 +159,22 @@ def deletion(seen: ServiceSeen, now: datetime) -> Step:
         return wait(Reason.SECONDARIES_EXIST, f"delete the secondaries first: {names}")
     if not replicas:
         return act(Action.DROP_FINALIZER, Reason.ALL_GONE)
+    if repair := repair_for_deletion(seen):
+        return repair
     if keeps_data(seen):
         soon = seen.replicas.limits.look_soon
         return halt(replicas, Reason.DELETE_WANTED, soon) or act(
             Action.DELETE, Reason.GONE, rids(replicas, lambda r: True)
         )
     return give_up_replicas(seen, now)
+
+
+def repair_for_deletion(seen: ServiceSeen) -> Step | None:
+    """If a service is deleted in the foreground, as Pulumi does, Kubernetes deletes its objects
+    without waiting for the finalizer. Replicas need them to hand over their data and to stop."""
+    if seen.objects_differ and needs_proof(seen):
+        return guard(Action.ENSURE_OBJECTS, Reason.OBJECTS_DIFFER)
+    return rebuild(seen.replicas)
 
 
 def keeps_data(seen: ServiceSeen) -> bool:

@@ -42,6 +42,9 @@ TLS_PORTS = {"https": HTTPS_PORT, "native-tls": NATIVE_TLS_PORT}
 
 
 def service_manifests(service: Service) -> list[Manifest]:
+    """A service that is being deleted has no clients, but others still fetch from its replicas."""
+    if service.deleting:
+        return [peers(service)]
     return [
         peers(service),
         clients(service),

@@ -1,0 +1,91 @@
+"""Pulumi deletes a service in the foreground. The garbage collector then deletes any of the
+service's objects at once, whatever its finalizer still has to do."""
+
+import pytest
+
+from clickhouse_byoc.contract.names import SERVICE_LABEL
+from tests.controller.certified_writer import WRITER
+from tests.controller.crashes import dying_at_each_write
+from tests.controller.lost_objects import settle
+from tests.controller.own_config import GOOD, configure, copies, put_secret
+from tests.controller.stage import PRIMARY, READER, Stage
+
+CLAIM = "PersistentVolumeClaim"
+EVERYTHING = ("StatefulSet", "ConfigMap", "Secret", "Service")
+COLLECTED = pytest.mark.parametrize(
+    "kinds", [*((kind,) for kind in EVERYTHING), EVERYTHING], ids="+".join
+)
+
+
+@pytest.fixture(scope="module")
+def running_lake() -> Stage:
+    lake = Stage().warehouse_with(main=PRIMARY, writer=WRITER, reader=READER)
+    put_secret(lake, password="hunter2")
+    configure(lake, GOOD)
+    return lake.run_until_running("main", "writer", "reader")
+
+
+@pytest.fixture(scope="module")
+def only_primary() -> Stage:
+    return Stage().warehouse_with(main=PRIMARY).run_until_running("main")
+
+
+def delete_in_foreground(lake: Stage, service: str, kinds: tuple[str, ...]) -> Stage:
+    lake.delete("Service", service)
+    for kind in kinds:
+        for each in list(lake.kube.stored(kind, "clickhouse", {SERVICE_LABEL: service})):
+            del lake.kube.documents[lake.kube.identity(each)]
+    lake.kube.tick()
+    return lake
+
+
+def await_deletion(lake: Stage, service: str) -> None:
+    lake.run(lambda: service not in lake.names("Service"))
+
+
+def claims(lake: Stage, service: str) -> list[str]:
+    return [name for kind, _, name in lake.kube.documents if kind == CLAIM and service in name]
+
+
+@COLLECTED
+def test_a_writer_stays_until_the_others_have_its_rows(running_lake: Stage, kinds) -> None:
+    lake = running_lake.copy()
+    alone, config = min(lake.serving("writer")), copies(lake, "writer")
+    lake.databases.parts[alone] = {"all_7_7_0"}
+    settle(delete_in_foreground(lake, "writer", kinds), rounds=30)
+
+    assert alone in lake.databases.registered
+    phases = {each["rid"]: each["phase"] for each in lake.status("writer")["replicas"]}
+    assert phases[alone] == "Draining"
+    # The others fetch from its server, by the name that the headless Service gives it.
+    assert lake.kube.find("Pod", "clickhouse", f"lake-writer-{alone}-0")
+    assert lake.kube.find("Service", "clickhouse", "lake-writer-replicas")
+    assert copies(lake, "writer")[alone] == config[alone]
+
+    lake.databases.parts |= {rid: {"all_7_7_0"} for rid in lake.serving("main")}
+    await_deletion(lake, "writer")
+    assert claims(lake, "writer") == []
+
+
+@COLLECTED
+def test_a_reader_leaves_no_volume(running_lake: Stage, kinds) -> None:
+    lake = delete_in_foreground(running_lake.copy(), "reader", kinds)
+    await_deletion(lake, "reader")
+    assert claims(lake, "reader") == []
+
+
+@COLLECTED
+@pytest.mark.parametrize(("retention", "kept"), [("retain", 2), ("delete", 0)])
+def test_the_last_service_goes(only_primary: Stage, kinds, retention: str, kept: int) -> None:
+    lake = only_primary.copy()
+    lake.kube.person_edits("Warehouse", "lake", {"dataRetention": retention})
+    await_deletion(delete_in_foreground(lake, "main", kinds), "main")
+    assert len(claims(lake, "main")) == kept
+
+
+def test_retained_volumes_survive_a_crash_at_each_step(only_primary: Stage) -> None:
+    deleted = only_primary.copy()
+    deleted.kube.person_edits("Warehouse", "lake", {"dataRetention": "retain"})
+    for lake in dying_at_each_write(delete_in_foreground(deleted, "main", EVERYTHING).copy):
+        await_deletion(lake, "main")
+        assert len(claims(lake, "main")) == 2
