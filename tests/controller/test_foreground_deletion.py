@@ -89,3 +89,20 @@ def test_retained_volumes_survive_a_crash_at_each_step(only_primary: Stage) -> N
     for lake in dying_at_each_write(delete_in_foreground(deleted, "main", EVERYTHING).copy):
         await_deletion(lake, "main")
         assert len(claims(lake, "main")) == 2
+
+
+@pytest.mark.parametrize("retention", ["retain", "delete"])
+def test_a_writer_that_goes_with_its_primary_follows_the_retention(running_lake, retention) -> None:
+    """Pulumi deletes all services at once, so no replica stays to take the writer's last rows."""
+    lake = running_lake.copy()
+    lake.kube.person_edits("Warehouse", "lake", {"dataRetention": retention})
+    volumes, alone = claims(lake, "writer"), min(lake.serving("writer"))
+    lake.databases.parts[alone] = {"all_7_7_0"}
+    for service in ("main", "writer", "reader"):
+        lake.delete("Service", service)
+    await_deletion(lake, "main")
+    if retention == "retain":
+        assert (claims(lake, "writer"), lake.databases.joined[alone]) == (volumes, {"default"})
+    else:
+        assert claims(lake, "writer") == []
+    assert claims(lake, "reader") == []

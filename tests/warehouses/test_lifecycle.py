@@ -178,8 +178,18 @@ CASES = {
         Reason.PARTS_NOT_PROVEN,
         Phase.DELETING,
     ),
-    "deleted writer, data goes anyway": (
+    "deleted writer, data retained with that of the primary": (
         replace(with_replica(WRITER, serving=False), primary_deleting=True),
+        Action.STOP,
+        Reason.DELETE_WANTED,
+        Phase.DELETING,
+    ),
+    "deleted writer, data goes anyway": (
+        replace(
+            with_replica(WRITER, serving=False),
+            primary_deleting=True,
+            warehouse=replace(LAKE, retention=Retention.DELETE),
+        ),
         Action.CONDEMN,
         Reason.DELETE_WANTED,
         Phase.DELETING,

@@ -179,13 +179,10 @@ def repair_for_deletion(seen: ServiceSeen) -> Step | None:
 
 def keeps_data(seen: ServiceSeen) -> bool:
     """The last service of a warehouse that retains its data leaves volumes and objects
-    untouched."""
-    warehouse = seen.warehouse
-    return (
-        seen.service.is_primary
-        and warehouse is not None
-        and warehouse.retention is Retention.RETAIN
-    )
+    untouched. So does a writer that is deleted with it, because no replica takes its last rows."""
+    warehouse, service = seen.warehouse, seen.service
+    is_last = service.is_primary or (seen.primary_deleting and not service.read_only)
+    return is_last and warehouse is not None and warehouse.retention is Retention.RETAIN
 
 
 def give_up_replicas(seen: ServiceSeen, now: datetime) -> Step:
