@@ -50,9 +50,13 @@ def test_the_table_shows_a_pass_that_needed_luck() -> None:
         ("clients", "docs/glossary.md", True),
         ("clients", "clickhouse_byoc/ingress/new.py", False),
         ("test", "docs/glossary.md", False),
+        ("azure", "clickhouse_byoc/controller/reconcile/warehouse.py", False),
+        ("kubernetes", "clickhouse_byoc/warehouses/lifecycle/service.py", False),
+        ("azure", "clickhouse_byoc/server/database/tables/usage.py", True),
+        ("plugins", "clickhouse_byoc/controller/reconcile/warehouse.py", True),
     ],
 )
-def test_an_earlier_commit_counts_unless_a_change_selects_the_suite(suite, changed, counts) -> None:
+def test_an_earlier_commit_counts_unless_a_change_affects_the_suite(suite, changed, counts) -> None:
     run, earlier = replace(PASSED, suite=suite), [EarlierCode(tree="now", changed=[changed])]
     assert judge(rows()[suite], [run], "later", earlier).is_proved is counts
 

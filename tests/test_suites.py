@@ -19,7 +19,16 @@ from tests.suites.plugin import pytest_ignore_collect
 from tests.suites.records import Run
 from tests.suites.rotation import in_order, is_due
 from tests.suites.running import Outcome, Result, keep_failures, run_side_by_side
-from tests.suites.selection import file_of, imports, is_selected, modules_of_tests
+from tests.suites.selection import (
+    POD_PACKAGES,
+    file_of,
+    has_pods,
+    imports,
+    is_selected,
+    modules_of_packages,
+    modules_of_tests,
+    with_imports,
+)
 from tests.suites.table import ROOT, Suite, is_below, row_of_test, rows, suites
 
 A, B, C = SUITES = [Suite(name=name, about="", minutes=1, tests=()) for name in "abc"]
@@ -190,18 +199,10 @@ def folder_of(module: str) -> str:
 
 def runnable_folders(suite: Suite) -> set[str]:
     """What its tests import, and what the commands and pods of a deployment do, at any depth."""
-    graph, waiting, found = imports(), set(modules_of_tests(suite.name)), set()
-    if "pulumi" in suite.programs:
-        started = ("cli", "infra", "policies", "local", *Cloud)
-        if "haproxy" in suite.programs:  # it has pods
-            started += ("control", "controller", "ingress", "clouds")
-            started += ("log_store", "telemetry", "data_keys")
-        roots = [f"clickhouse_byoc.{name}" for name in started]
-        waiting |= set(roots).union(*map(graph.find_descendants, roots))
-    while waiting:
-        found.add(module := waiting.pop())
-        waiting |= graph.find_modules_directly_imported_by(module) - found
-    folders = set(map(folder_of, found))
+    started = ("cli", "infra", "policies", "local", *Cloud) if "pulumi" in suite.programs else ()
+    started += POD_PACKAGES if has_pods(suite) else ()
+    run = with_imports(modules_of_tests(suite.name) | modules_of_packages(started))
+    folders = set(map(folder_of, run))
     by_name = {f"{folder}/{cloud}" for folder in folders for cloud in Cloud}  # see CloudPart
     return folders | by_name
 

@@ -6,19 +6,21 @@ from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 
 from tests.suites.records import Run
-from tests.suites.selection import is_selected
+from tests.suites.selection import changes_its_pods, is_selected
 from tests.suites.table import TEST, Suite
 
 
 @dataclass(frozen=True, kw_only=True)
 class EarlierCode:
-    """A commit whose runs still count for the suites that the changes since do not select."""
+    """A commit whose runs still count for the suites that the changes since do not affect."""
 
     tree: str
     changed: Collection[str]
 
     def counts_for(self, suite: Suite) -> bool:
-        return not self.changed or not (suite.name == TEST or is_selected(suite, self.changed))
+        if suite.name == TEST:
+            return not self.changed
+        return not (is_selected(suite, self.changed) or changes_its_pods(suite, self.changed))
 
 
 @dataclass(frozen=True, kw_only=True)

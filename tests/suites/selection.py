@@ -11,6 +11,7 @@ import grimp
 from tests.suites.table import ROOT, Suite, is_below, row_of_file
 
 SELECT_ALL = ("bootstrap.lock", "requirements.lock", "tests/conftest.py")
+POD_PACKAGES = ("control", "controller", "ingress", "clouds", "log_store", "telemetry", "data_keys")
 
 
 def is_selected(suite: Suite, files: Collection[str]) -> bool:
@@ -24,6 +25,34 @@ def is_selected(suite: Suite, files: Collection[str]) -> bool:
 
 def has_changed_tests(suite: Suite, files: Collection[str]) -> bool:
     return any(row_of_file(file) == suite for file in files if is_below(file, "tests"))
+
+
+def changes_its_pods(suite: Suite, files: Collection[str]) -> bool:
+    """Pods run code that no test imports, and that `paths` name only for the suites about it."""
+    return has_pods(suite) and not pod_files().isdisjoint(files)
+
+
+def has_pods(suite: Suite) -> bool:
+    return {"pulumi", "haproxy"} <= set(suite.programs)
+
+
+@cache
+def pod_files() -> set[str]:
+    return set(map(file_of, with_imports(modules_of_packages(POD_PACKAGES))))
+
+
+def modules_of_packages(names: Collection[str]) -> set[str]:
+    roots = [f"clickhouse_byoc.{name}" for name in names]
+    return set(roots).union(*map(imports().find_descendants, roots))
+
+
+def with_imports(modules: Collection[str]) -> set[str]:
+    """The modules, and what they import at any depth."""
+    waiting, found = set(modules), set()
+    while waiting:
+        found.add(module := waiting.pop())
+        waiting |= imports().find_modules_directly_imported_by(module) - found
+    return found
 
 
 @cache
