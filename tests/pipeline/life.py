@@ -70,6 +70,8 @@ def read_rows(team):
     """Reads them from the bucket, so that a lost permission shows."""
     address = service_address(team.local, "primary")
     client = connect(team.local, address, enable_filesystem_cache=0)
+    # A replica reports CREATE as done before its table has started, and is read-only until then.
+    client.command("SYSTEM SYNC DATABASE REPLICA default")
     client.command("SYSTEM SYNC REPLICA orders")
     assert cell(client, "SELECT (count(), sum(n)) FROM orders") == (ROWS, sum(range(ROWS)))
 
