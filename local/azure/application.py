@@ -125,7 +125,7 @@ class LocalAzure:
         name = request.match_info.get("vault") or request.host.partition(".")[0]
         path = "/".join(filter(None, request.match_info["path"].split("/")))
         body = await body_of(request)
-        found = answer_for_vault(self.store, claims, name, f"{request.method} {path}", body)
+        found = await answer_for_vault(self.store, claims, name, f"{request.method} {path}", body)
         return web.Response(status=204) if found is None else web.json_response(found)
 
     async def resource_manager(self, request: web.Request) -> web.Response:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import asyncio
+import inspect
 import re
 import time
 import uuid
@@ -44,7 +46,7 @@ ROUTES = {
 """The right below the vault, and the method of KeyCall."""
 
 
-def answer_for_vault(
+async def answer_for_vault(
     store: Store, claims: Document, name: str, request: str, body: Document
 ) -> Document | None:
     """`request` is the method and the path, such as `GET keys/data`."""
@@ -64,7 +66,8 @@ def answer_for_vault(
             has_room = len(body.get("tags") or ()) <= MAX_TAGS
             require(has_room, "BadParameter", f"A key can have at most {MAX_TAGS} tags.")
             call = KeyCall(store=store, vault=vault, name=str(key), version=version, body=body)
-            return call.operate(method) if method in OPERATIONS else getattr(call, method)()
+            answer = call.operate(method) if method in OPERATIONS else getattr(call, method)()
+            return await answer if inspect.isawaitable(answer) else answer
     raise AzureError(400, "BadParameter", f"{request} is not emulated.")
 
 
@@ -74,6 +77,11 @@ def check_network(vault: Entry, claims: Document) -> None:
     is_public = not same(vault.properties.get("publicNetworkAccess"), "Disabled")
     is_admitted = is_open(vault) or (is_public and at(vault.properties, f"networkAcls.{rules}"))
     require(is_admitted, "Forbidden", "ForbiddenByFirewall: the address is not authorized.", 403)
+
+
+async def generate_key(bits: int) -> rsa.RSAPrivateKey:
+    """The search for primes can take many seconds, so it must not block other requests."""
+    return await asyncio.to_thread(rsa.generate_private_key, 65537, bits)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -105,26 +113,27 @@ class KeyCall:
     def key(self) -> Entry:
         return self.found(self.store.find(self.id))
 
-    def create(self) -> Document:
-        message = f"Key {self.name} is currently in a deleted but recoverable state."
-        require(self.name not in self.bin, "Conflict", message, 409)
+    async def create(self) -> Document:
         kind, size = self.body.get("kty"), self.body.get("key_size", 2048)
         is_premium = same(at(self.vault.properties, "sku.name"), "premium")
         is_known = kind == "RSA" or (kind == "RSA-HSM" and is_premium)
         require(is_known, "BadParameter", f"This vault has no keys of the type {kind}.")
         require(size in (2048, 3072, 4096), "BadParameter", f"Invalid RSA key size {size}.")
+        private = await generate_key(size)
+        message = f"Key {self.name} is currently in a deleted but recoverable state."
+        require(self.name not in self.bin, "Conflict", message, 409)
         key = self.store.find(self.id) or self.store.seed(self.id, {})
         every = [name for name, _ in OPERATIONS.values()]
         key.properties.update(kty=kind, keySize=size, keyOps=every, attributes={"enabled": True})
-        self.rotate_key(key)
+        self.add_version(key, private)
         return self.update()
 
-    def rotate(self) -> Document:
-        self.rotate_key(self.key)
+    async def rotate(self) -> Document:
+        private = await generate_key(self.key.properties["keySize"])
+        self.add_version(self.key, private)
         return self.bundle()
 
-    def rotate_key(self, key: Entry) -> None:
-        private = rsa.generate_private_key(65537, key.properties["keySize"])
+    def add_version(self, key: Entry, private: rsa.RSAPrivateKey) -> None:
         version, uri = uuid.uuid4().hex, f"{self.vault.properties['vaultUri']}keys/{self.name}"
         key.hidden.setdefault("versions", {})[version] = private
         key.properties.update(keyUri=uri, keyUriWithVersion=f"{uri}/{version}")

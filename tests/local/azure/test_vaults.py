@@ -51,6 +51,21 @@ def test_what_the_public_key_wraps_only_its_version_unwraps(
     assert code(call_vault(azure, "POST", f"{version}/decrypt", body)) == "Forbidden"
 
 
+@pytest.mark.parametrize("path", ["keys/other/create", "keys/data/rotate"])
+def test_the_vault_answers_while_it_generates_a_key(
+    azure: RunningAzure, key: Document, path: str, monkeypatch
+) -> None:
+    generate, meanwhile = rsa.generate_private_key, []
+
+    def read_and_generate(*args):
+        meanwhile.append(call_vault(azure, "GET", "keys/data").json()["key"])
+        return generate(*args)
+
+    monkeypatch.setattr(rsa, "generate_private_key", read_and_generate)
+    call_vault(azure, "POST", path, RSA).raise_for_status()
+    assert meanwhile == [key]
+
+
 def test_a_deleted_key_keeps_its_name_until_it_is_recovered(
     azure: RunningAzure, key: Document
 ) -> None:
