@@ -46,12 +46,13 @@ def modules_of_packages(names: Collection[str]) -> set[str]:
     return set(roots).union(*map(imports().find_descendants, roots))
 
 
-def with_imports(modules: Collection[str]) -> set[str]:
-    """The modules, and what they import at any depth."""
+def with_imports(modules: Collection[str], prefix: str = "") -> set[str]:
+    """The modules, and what they import at any depth through modules with that prefix."""
     waiting, found = set(modules), set()
     while waiting:
         found.add(module := waiting.pop())
-        waiting |= imports().find_modules_directly_imported_by(module) - found
+        used = imports().find_modules_directly_imported_by(module)
+        waiting |= {each for each in used if each.startswith(prefix)} - found
     return found
 
 
@@ -68,14 +69,8 @@ def modules_of_tests(suite: str) -> set[str]:
     files = (file.relative_to(ROOT) for file in (ROOT / "tests").rglob("test_*.py"))
     tests = [file for file in files if row_of_file(file.as_posix()).name == suite]
     fixtures = {folder / "conftest.py" for file in tests for folder in file.parents}
-    waiting = {".".join(file.with_suffix("").parts) for file in (*tests, *fixtures)}
-    waiting &= imports().modules
-    found: set[str] = set()
-    while waiting:
-        found.add(module := waiting.pop())
-        used = imports().find_modules_directly_imported_by(module)
-        waiting |= {each for each in used if each.startswith("tests.")} - found
-    return found
+    modules = {".".join(file.with_suffix("").parts) for file in (*tests, *fixtures)}
+    return with_imports(modules & imports().modules, prefix="tests.")
 
 
 @cache
