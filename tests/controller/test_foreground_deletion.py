@@ -106,3 +106,27 @@ def test_a_writer_that_goes_with_its_primary_follows_the_retention(running_lake,
     else:
         assert claims(lake, "writer") == []
     assert claims(lake, "reader") == []
+
+
+def test_a_writer_keeps_its_last_rows_if_its_warehouse_is_deleted_first(running_lake) -> None:
+    """Keeper's pods and the passwords go with the Warehouse, so the writer cannot hand over."""
+    lake = running_lake.copy()
+    lake.kube.person_edits("Warehouse", "lake", {"dataRetention": "retain"})
+    volumes = {name for each in ("main", "writer", "keeper") for name in claims(lake, each)}
+    lake.databases.parts[min(lake.serving("writer"))] = {"all_7_7_0"}
+    lake.delete("Warehouse", "lake")
+    for identity, each in list(lake.kube.documents.items()):
+        if any(o["kind"] == "Warehouse" for o in each["metadata"].get("ownerReferences", ())):
+            del lake.kube.documents[identity]
+    lake.databases.down = True
+
+    lake.delete("Service", "writer")
+    for _ in range(24):  # a whole day, so that every time limit passes
+        settle(lake, rounds=2)
+        lake.kube.tick(3600)
+    assert "writer" in lake.names("Service")
+
+    for service in ("main", "reader"):
+        lake.delete("Service", service)
+    lake.run(lambda: not lake.names("Warehouse"))
+    assert volumes <= set(claims(lake, "lake"))
