@@ -25,7 +25,6 @@ config:
       services:
         - name: primary
           role: primary
-          replicas: 2
           memoryGib: 16
   byoc:cluster:
     apiAllowedCidrs: [198.51.100.0/24] # replace it with the network where you run `byoc up`

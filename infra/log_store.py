@@ -25,6 +25,7 @@ def log_store(logs: LogsConfig) -> WarehouseConfig:
         "replicas": MIN_PRIMARY_REPLICAS,
         "memoryGib": logs.memory_gib,
         "allowedCidrs": [NOBODY],
+        "zoneSafeInserts": False,  # logs must also arrive while one of the two replicas is down
         "routing": "spread",  # its clients are inside the cluster
     }
     return WarehouseConfig.model_validate(

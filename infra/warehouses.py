@@ -118,7 +118,7 @@ def warehouse_spec(warehouse: WarehouseConfig) -> dict[str, Any]:
 
 
 def service_spec(service: ServiceConfig, warehouse: WarehouseConfig) -> dict[str, Any]:
-    tls = service.tls
+    tls, zone_safe = service.tls, service.zone_safe_inserts
     routing = service.routing or initial_routing(read_only=service.access is Access.READ_ONLY)
     return {
         "warehouse": warehouse.name,
@@ -139,7 +139,7 @@ def service_spec(service: ServiceConfig, warehouse: WarehouseConfig) -> dict[str
         **({"tls": {"secret": tls.secret, "hosts": list(tls.hosts)}} if tls else {}),
         **server_config_field(service.server_config),
         **({"mysql": True} if service.mysql else {}),
-        **({"zoneSafeInserts": True} if service.zone_safe_inserts else {}),
+        **({} if zone_safe is None else {"zoneSafeInserts": zone_safe}),
         **({"ownMerges": True} if service.own_merges else {}),
     }
 

@@ -9,11 +9,11 @@ UNIT_GIB = 4
 MIN_MEMORY_GIB, MAX_MEMORY_GIB = 8, 356
 MIN_PRIMARY_REPLICAS, MAX_REPLICAS = 2, 20
 
-# The released defaults differ by the way in which a service is created.
-STACK_FILE_REPLICAS = 3
-API_REPLICAS = 3
-CONSOLE_REPLICAS = 2
-CLI_REPLICAS = {"primary": MIN_PRIMARY_REPLICAS, "secondary": 1}
+INSERT_QUORUM = 2
+"""The quorum is a number, because `auto` is the majority of all replicas, even sleeping ones."""
+DEFAULT_REPLICAS = INSERT_QUORUM + 1
+"""With this many, inserts go on while one replica is down."""
+CLI_REPLICAS = {"primary": DEFAULT_REPLICAS, "secondary": 1}
 DEFAULT_IDLING = False
 """This default applies to the schema, the stack file and the CLI."""
 API_IDLING = True
@@ -44,5 +44,5 @@ DEFAULT_RETENTION_HOURS = 24
 MAX_OLD_PASSWORD_MINUTES = 7 * 24 * 60
 """How long a password can stay valid after it was changed."""
 
-ZONE_SAFE_REPLICAS = range(2, 4)
-"""Each replica needs a zone of its own."""
+ZONES = 3
+"""A service with more replicas than this cannot count on a zone for each."""

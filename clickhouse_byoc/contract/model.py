@@ -164,6 +164,8 @@ class Service(ServiceSpec, Metadata):
     replica_config: ReplicaConfig = field(default_factory=ReplicaConfig)
     """The combined service and warehouse configuration for new replicas. The controller adds it."""
     requests: Requests = field(default_factory=Requests)
+    awaits_quorum: bool = False
+    """The service has run under a release without the default quorum, and has not got it yet."""
     activator_port: int | None = None
     front: Front = Front.REPLICAS
     outer_host: str = ""

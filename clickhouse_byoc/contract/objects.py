@@ -105,7 +105,7 @@ def draft_service(spec: ReadOnlyDocument) -> Service:
 
 @parser
 def service_from(document: ReadOnlyDocument) -> Service:
-    spec = document["spec"]
+    spec, status = document["spec"], document.get("status") or {}
     wanted = read_fields(ServiceSpec, {**spec, "scaling": known_scaling(spec.get("scaling") or {})})
     low, high = wanted["smallest"], wanted["largest"]
     return Service(
@@ -115,7 +115,8 @@ def service_from(document: ReadOnlyDocument) -> Service:
         size=Size(units=min(max(wanted.get("asked_size", low).units, low.units), high.units)),
         schedule_id=schedule_id(spec.get("schedule") or ()),
         requests=requests_from(document.get("metadata", {}).get("annotations") or {}),
-        activator_port=((document.get("status") or {}).get("idle") or {}).get("port"),
+        awaits_quorum=bool(status.get("version")) and "insertQuorum" not in status,
+        activator_port=(status.get("idle") or {}).get("port"),
     )
 
 

@@ -8,6 +8,7 @@ from typing import Annotated
 from clickhouse_byoc.contract.limits import (
     DEFAULT_IDLE_MINUTES,
     DEFAULT_IDLING,
+    DEFAULT_REPLICAS,
     MAX_DESCRIPTION_LENGTH,
     MAX_DISPLAY_NAME_LENGTH,
     MAX_ENDPOINT_ID_LENGTH,
@@ -15,7 +16,6 @@ from clickhouse_byoc.contract.limits import (
     MIN_IDLE_MINUTES,
     MIN_PRIMARY_REPLICAS,
     UNIT_GIB,
-    ZONE_SAFE_REPLICAS,
 )
 from clickhouse_byoc.contract.query_settings import QUERY_SCHEMA
 from clickhouse_byoc.contract.routing import Routing
@@ -199,11 +199,8 @@ RULES = [
         "a service with several replicas cannot be reduced to one",
     ),
     rule(
-        "!has(self.zoneSafeInserts) || !self.zoneSafeInserts || self.access == 'readWrite'"
-        f" && self.replicas in {list(ZONE_SAFE_REPLICAS)}"
-        " && (!has(self.scaling) || !has(self.scaling.horizontal)"
-        f" || self.scaling.horizontal.maxReplicas <= {ZONE_SAFE_REPLICAS[-1]})",
-        "zoneSafeInserts needs a service that writes, with 2 or 3 replicas: one in each zone",
+        "!has(self.zoneSafeInserts) || !self.zoneSafeInserts || self.access == 'readWrite'",
+        "zoneSafeInserts needs a service that writes",
     ),
     rule(
         "!has(self.ownMerges) || !self.ownMerges || self.access == 'readOnly'",
@@ -224,9 +221,7 @@ RULES = [
 ]
 
 
-@stored(
-    required=["warehouse", "role", "replicas", "memory"], sections={"memory": MEMORY}, rules=RULES
-)
+@stored(required=["warehouse", "role", "memory"], sections={"memory": MEMORY}, rules=RULES)
 @dataclass(frozen=True, kw_only=True)
 class ServiceSpec:
     warehouse: Annotated[
@@ -262,8 +257,9 @@ class ServiceSpec:
         Desired.RUNNING
     )
     replicas: Annotated[
-        int, Field("Number of replicas; a primary needs at least two.", **REPLICA_COUNT)
-    ]
+        int,
+        Field("Number of replicas; a primary needs at least two.", defaulted=True, **REPLICA_COUNT),
+    ] = DEFAULT_REPLICAS
     smallest: Annotated[
         Size, Field("Lower bound for scaling.", key="memory.minGib", convert=GIB_AS_SIZE)
     ]
@@ -327,12 +323,13 @@ class ServiceSpec:
         ),
     ] = Routing.SPREAD
     zone_safe_inserts: Annotated[
-        bool,
+        bool | None,
         Field(
-            "Answer an insert only when replicas in two zones have its rows; off if absent. After a"
-            " change, new replicas replace the existing ones."
+            "If absent, an insert returns when two replicas have its rows. With false, one is"
+            " enough. With true, up to three replicas also need a zone each, and new replicas"
+            " replace the existing ones."
         ),
-    ] = False
+    ] = None
     own_merges: Annotated[
         bool,
         Field(

@@ -201,6 +201,13 @@ class ServiceReport(ObjectStatus):
     memory_gib: Annotated[int, Field("Memory of one replica.")] = 0
     image: Annotated[str, Field("Image that the replicas run.")] = ""
     version: Annotated[str, Field("Version reported by the replicas.", omit_default=True)] = ""
+    insert_quorum: Annotated[
+        int | None,
+        Field(
+            "Replicas that must have the rows of an insert; 0 without a quorum. It is absent while"
+            " a service of an earlier release waits for the maintenance window."
+        ),
+    ] = None
     server_config_id: Annotated[
         str,
         Field(

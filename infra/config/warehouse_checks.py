@@ -3,11 +3,7 @@
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
-from clickhouse_byoc.contract.limits import (
-    MAX_REPLICAS,
-    MIN_PRIMARY_REPLICAS,
-    ZONE_SAFE_REPLICAS,
-)
+from clickhouse_byoc.contract.limits import MAX_REPLICAS, MIN_PRIMARY_REPLICAS
 from clickhouse_byoc.contract.service_spec import Access as Access
 from clickhouse_byoc.contract.service_spec import Role as Role
 from clickhouse_byoc.contract.storage import Garbage
@@ -138,15 +134,12 @@ def _check_service(service: ServiceConfig, path: tuple[str | int, ...]) -> Itera
                 f"Use {MIN_PRIMARY_REPLICAS} to {MAX_REPLICAS}",
                 also,
             )
-    may_be_zone_safe = (
-        service.access is Access.READ_WRITE and service.replicas in ZONE_SAFE_REPLICAS
-    )
-    if service.zone_safe_inserts and not may_be_zone_safe:
+    if service.zone_safe_inserts and service.access is Access.READ_ONLY:
         yield Finding(
             (*path, "zoneSafeInserts"),
-            "needs a service that writes, with one replica in each zone",
-            "Use access readWrite and 2 or 3 replicas, or remove this key",
-            also=((*path, "replicas"), (*path, "access")),
+            "needs a service that writes",
+            "Use access readWrite, or remove this key",
+            also=((*path, "access"),),
         )
     if service.own_merges and service.access is not Access.READ_ONLY:
         yield Finding(

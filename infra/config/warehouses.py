@@ -7,11 +7,11 @@ from pydantic import AfterValidator, Field
 
 from clickhouse_byoc.contract.limits import (
     DEFAULT_IDLING,
+    DEFAULT_REPLICAS,
     KEEPER_MEMBERS,
     MAX_MEMORY_GIB,
     MAX_REPLICAS,
     MIN_MEMORY_GIB,
-    STACK_FILE_REPLICAS,
     UNIT_GIB,
 )
 from clickhouse_byoc.contract.model import Service, Warehouse
@@ -142,7 +142,7 @@ class ServiceConfig(Section):
     )
     access: Access = Field(Service.access, description="readWrite or readOnly")
     replicas: int = Field(
-        STACK_FILE_REPLICAS,
+        DEFAULT_REPLICAS,
         ge=1,
         le=MAX_REPLICAS,
         description="Number of replicas; a primary needs two or more",
@@ -174,8 +174,10 @@ class ServiceConfig(Section):
     routing: Routing | None = Field(
         None, description="Which replica gets a client; by default client, or spread if read-only"
     )
-    zone_safe_inserts: bool = Field(
-        False, description="Answer an insert only when replicas in two zones have its rows"
+    zone_safe_inserts: bool | None = Field(
+        None,
+        description="If not set, an insert waits for a second replica. false turns that off; true"
+        " also requires a zone for each of up to three replicas",
     )
     own_merges: bool = Field(
         False, description="A read-only service merges parts instead of fetching merged ones"

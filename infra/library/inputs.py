@@ -99,7 +99,7 @@ class ServiceSettings(TypedDict, total=False):
     server_config: OwnServerArgsDict | None
     mysql: bool
     routing: Literal["spread", "client", "single"] | None
-    zone_safe_inserts: bool
+    zone_safe_inserts: bool | None
     own_merges: bool
 
 

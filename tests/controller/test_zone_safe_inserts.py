@@ -1,10 +1,13 @@
 from datetime import timedelta
+from typing import Any
 from xml.etree import ElementTree
 
 import pytest
 
 from clickhouse_byoc.contract.names import SERVICE_LABEL
+from clickhouse_byoc.controller.cluster import Key
 from tests.controller.checked_writes import Replicas, check
+from tests.controller.maintenance_window import TUESDAY, UNTIL_TUESDAY, rounds
 from tests.controller.stage import PRIMARY, READER, Stage
 
 
@@ -53,3 +56,72 @@ def test_too_few_replicas_for_the_quorum_are_a_failure_of_writes(lake: Stage) ->
     lake.kube.now += timedelta(minutes=1)
     check(lake, Replicas())
     assert lake.condition("main", "Writable")["reason"] == "TooFewReplicas"
+
+
+def existing_service(window: dict[str, Any] | None, **spec: Any) -> Stage:
+    """A service as the last release has left it: without a quorum, and without a record of one."""
+    stage = Stage().warehouse_with(main=PRIMARY | {"zoneSafeInserts": False})
+    stage.kube.person_edits("Warehouse", "lake", {"maintenanceWindow": window})
+    stage.run_until_running("main").edit("main", **{"zoneSafeInserts": None} | spec)
+    service, _ = stage.world.cluster.service(Key("clickhouse", "main"))
+    stage.world.cluster.report(service, {"insertQuorum": None})
+    return stage
+
+
+def test_a_new_service_has_the_quorum_outside_the_window_and_shares_zones_if_it_must() -> None:
+    stage = Stage().warehouse_with(main=PRIMARY)
+    stage.kube.person_edits("Warehouse", "lake", {"maintenanceWindow": TUESDAY})
+    stage.run_until_running("main")
+    assert (quorums(stage), stage.status("main")["insertQuorum"]) == ({"2"}, 2)
+    assert not any("affinity" in each["spec"]["template"]["spec"] for each in stage.sets("main"))
+
+
+def test_an_existing_service_gets_it_in_the_window_and_keeps_its_replicas() -> None:
+    stage = existing_service(TUESDAY, settings={"max_execution_time": 60})
+    before = stage.serving("main")
+    rounds(stage, 3)
+    assert quorums(stage) == {None}
+    stage.kube.now += UNTIL_TUESDAY
+    rounds(stage, 3)
+    stage.kube.now += timedelta(days=1)
+    rounds(stage, 3)
+    assert (quorums(stage), stage.serving("main")) == ({"2"}, before)
+
+
+@pytest.mark.parametrize(
+    ("spec", "expected"),
+    [({}, "2"), ({"zoneSafeInserts": False}, None), ({"settings": {"insert_quorum": 0}}, "0")],
+)
+def test_without_a_window_only_a_service_that_never_chose_gets_it_at_once(
+    spec: dict[str, Any], expected: str | None
+) -> None:
+    stage = existing_service(None, **spec)
+    before = stage.serving("main")
+    rounds(stage, 3)
+    assert (quorums(stage), stage.serving("main")) == ({expected}, before)
+
+
+def test_turning_it_off_replaces_no_replica() -> None:
+    stage = Stage().warehouse_with(main=PRIMARY).run_until_running("main")
+    before = stage.serving("main")
+    stage.edit("main", zoneSafeInserts=False)
+    rounds(stage, 3)
+    assert (quorums(stage), stage.serving("main")) == ({None}, before)
+
+
+@pytest.mark.parametrize(
+    "spec",
+    [
+        {"replicas": 20},
+        {"scaling": {"horizontal": {"minReplicas": 2, "maxReplicas": 4}}},
+        {"schedule": [{"name": "night", "at": "22:00", "replicas": 4}]},
+    ],
+)
+def test_more_replicas_than_zones_keep_the_quorum_and_share_zones(
+    lake: Stage, spec: dict[str, Any]
+) -> None:
+    before = lake.serving("main")
+    lake.edit("main", **spec)
+    lake.run(lambda: lake.is_running("main") and not before & lake.serving("main"))
+    assert quorums(lake) == {"2"}
+    assert not any("affinity" in each["spec"]["template"]["spec"] for each in lake.sets("main"))

@@ -59,7 +59,7 @@ def test_a_new_primary_with_everything() -> None:
         allow=("10.0.0.0/8",),
     )
     spec = service_document(new, "primary", "clickhouse")["spec"]
-    assert spec["replicas"] == 2
+    assert spec["replicas"] == 3
     assert spec["memory"] == {"minGib": 16, "maxGib": 32, "gib": 16}
     assert spec["idle"] == {"enabled": True, "timeoutMinutes": 20}
     assert spec["allowlist"] == [{"cidr": "10.0.0.0/8"}]

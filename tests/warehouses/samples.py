@@ -35,6 +35,7 @@ MAIN = Service(
     size=Size(units=2),
     smallest=Size(units=2),
     largest=Size(units=8),
+    zone_safe_inserts=False,  # many tests run one server, or keep the second one behind
     created_at=NOW,
     finalizing=True,
 )
@@ -49,6 +50,7 @@ READER = Service(
     size=Size(units=2),
     smallest=Size(units=2),
     largest=Size(units=2),
+    zone_safe_inserts=False,
     created_at=NOW,
     finalizing=True,
 )

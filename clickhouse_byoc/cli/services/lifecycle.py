@@ -89,9 +89,13 @@ def create(
         typer.Option(help="Which replica gets a client. Default: client, or spread if read-only."),
     ] = None,
     zone_safe_inserts: Annotated[
-        bool,
-        typer.Option("--zone-safe-inserts", help="Answer an insert when two zones have its rows."),
-    ] = False,
+        bool | None,
+        typer.Option(
+            "--zone-safe-inserts/--no-zone-safe-inserts",
+            help="Require a zone for each replica, or answer inserts without a second replica.",
+            show_default=False,
+        ),
+    ] = None,
     own_merges: Annotated[
         bool, typer.Option("--own-merges", help="With --read-only: merge instead of fetching.")
     ] = False,

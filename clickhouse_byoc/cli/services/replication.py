@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from enum import StrEnum
 from typing import Annotated
 
 import typer
@@ -19,21 +20,28 @@ from clickhouse_byoc.cli.stack import StackOption
 from clickhouse_byoc.contract.names import NAMESPACE
 
 
+class ZoneSafety(StrEnum):
+    ON = "on"
+    OFF = "off"
+    DEFAULT = "default"
+
+
 def zone_safe_inserts(
     name: NameArgument,
-    switch: Annotated[Switch, typer.Argument(metavar="on|off", show_default=False)],
+    switch: Annotated[ZoneSafety, typer.Argument(metavar="on|off|default", show_default=False)],
     stack: StackOption = None,
     namespace: NamespaceOption = NAMESPACE,
     wait: WaitOption = True,
     timeout: CopyTimeoutOption = None,
     as_json: JsonOption = False,
 ) -> None:
-    """Answer an insert only when two zones have its rows. New replicas replace the others."""
+    """By default an insert waits for a second replica. `on` also requires a zone for each."""
     from clickhouse_byoc.cli.connection import services_of
     from clickhouse_byoc.operations.services.state import is_settled
 
     services = services_of(stack, namespace)
-    services.switch_zone_safe_inserts(name, on=switch is Switch.ON)
+    on = None if switch is ZoneSafety.DEFAULT else switch is ZoneSafety.ON
+    services.switch_zone_safe_inserts(name, on=on)
     finish(services, name, is_settled if wait else None, timeout, as_json=as_json)
 
 

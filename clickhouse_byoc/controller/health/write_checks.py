@@ -74,9 +74,9 @@ class WriteChecks:
             self.cluster.report(service, {"writeFailure": write(status) if status else None})
 
     def lacks_quorum(self, service: Service, reported: Reported) -> bool:
-        """Returns whether too few replicas run for zone-safe inserts. A service that is starting is
+        """Returns whether too few replicas run for the quorum. A service that is starting is
         excused, because its first replica serves before the second one runs."""
-        if not service.zone_safe_inserts or reported.phase is Phase.CREATING:
+        if not quorum_of(service) or reported.phase is Phase.CREATING:
             return False
         since = reported.status.since
         if reported.phase is Phase.WAKING and since and self.clock() - since < WAKE_GRACE:

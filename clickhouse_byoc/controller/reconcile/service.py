@@ -56,7 +56,11 @@ from clickhouse_byoc.warehouses.lifecycle.idle_state import (
     falling_asleep,
     with_sleep_request,
 )
-from clickhouse_byoc.warehouses.lifecycle.maintenance import release_conditions, within_window
+from clickhouse_byoc.warehouses.lifecycle.maintenance import (
+    release_conditions,
+    with_quorum_if_due,
+    within_window,
+)
 from clickhouse_byoc.warehouses.lifecycle.routing_conditions import routing_conditions
 from clickhouse_byoc.warehouses.lifecycle.seed_conditions import seed_conditions, wake_conditions
 from clickhouse_byoc.warehouses.lifecycle.service import Decision, ServiceSeen, decide, keeps_data
@@ -199,6 +203,7 @@ def observe_service(
     siblings = [s for s in neighbours if s.warehouse == service.warehouse]
     found = cluster.warehouse(Key(service.namespace, service.warehouse))
     warehouse = found[0] if found else None
+    service = with_quorum_if_due(service, warehouse, now)
     login = cluster.login(warehouse) if warehouse else None
     if warehouse is not None:
         cluster.record_requests(deployment, warehouse, service, reported)

@@ -220,7 +220,7 @@ class Backups:
         if annotations:
             document["metadata"]["annotations"] = dict(annotations)
         made = self.cluster.create(WAREHOUSE, document)
-        size = stored_fields(primary, ("replicas", "memory", "allowlist"))
+        size = stored_fields(primary, ("replicas", "memory", "allowlist", "zoneSafeInserts"))
         routing = initial_routing(read_only=False).value
         wanted = {"warehouse": warehouse, "role": "primary", "routing": routing, **size}
         try:

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 
 from clickhouse_byoc.contract.backup import Backup
 from clickhouse_byoc.contract.documents import Document
-from clickhouse_byoc.contract.limits import MIN_MEMORY_GIB, MIN_PRIMARY_REPLICAS
+from clickhouse_byoc.contract.limits import DEFAULT_REPLICAS, MIN_MEMORY_GIB, MIN_PRIMARY_REPLICAS
 from clickhouse_byoc.contract.objects import requested_warehouse
 from clickhouse_byoc.contract.schemas.records import without_nulls, write
 from clickhouse_byoc.contract.stored_spec import stored_fields, stored_spec
@@ -57,7 +57,8 @@ def origin_from(
     both are. `encrypted` and `allowed` are the caller's own choices."""
     recorded = backup.protections if backup else None
     is_original = warehouse is not None and is_written_by(backup, warehouse)
-    spec, service = stored_spec(warehouse or {}), primary or MIN_SERVICE_SPEC
+    spec = stored_spec(warehouse or {})
+    service = primary or MIN_SERVICE_SPEC | {"replicas": DEFAULT_REPLICAS}
     if encrypted or (recorded and recorded.encrypted):
         spec["encryption"] = {}
     present = stored_fields(service, ["allowlist"]).get("allowlist")

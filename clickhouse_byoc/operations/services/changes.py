@@ -61,7 +61,7 @@ class NewService:
     """If empty, every client of the load balancers may connect."""
     tls: Document | None = None
     mysql: bool = False
-    zone_safe_inserts: bool = False
+    zone_safe_inserts: bool | None = None
     own_merges: bool = False
     routing: Routing | None = None
     policy: str | None = None
@@ -78,8 +78,8 @@ def service_document(new: NewService, role: str, namespace: str) -> Document:
         spec["tls"] = new.tls
     if new.mysql:
         spec["mysql"] = True
-    if new.zone_safe_inserts:
-        spec["zoneSafeInserts"] = True
+    if new.zone_safe_inserts is not None:
+        spec["zoneSafeInserts"] = new.zone_safe_inserts
     if new.own_merges:
         spec["ownMerges"] = True
     return object_document("Service", new.name, namespace, spec)

@@ -22,7 +22,7 @@ from itertools import count
 from typing import Any
 
 from clickhouse_byoc.contract.documents import Document
-from clickhouse_byoc.contract.limits import API_REPLICAS
+from clickhouse_byoc.contract.limits import DEFAULT_REPLICAS
 from clickhouse_byoc.contract.names import GROUP, MAX_SERVICE_NAME_LENGTH, NAMESPACE
 from clickhouse_byoc.contract.new_warehouse import new_warehouse_spec
 from clickhouse_byoc.contract.objects import warehouse_from
@@ -170,8 +170,8 @@ def service_spec(asked: ServiceRequest, warehouse: str) -> Document:
     role = "primary" if asked.warehouse is None else "secondary"
     scaling = asked.scaling
     if scaling.replicas is None:
-        low, high = scaling.range or (API_REPLICAS, API_REPLICAS)
-        scaling = replace(scaling, present_replicas=clamp(API_REPLICAS, low, high))
+        low, high = scaling.range or (DEFAULT_REPLICAS, DEFAULT_REPLICAS)
+        scaling = replace(scaling, present_replicas=clamp(DEFAULT_REPLICAS, low, high))
     spec = new_spec(warehouse, role, scaling, read_only=asked.read_only, routing=asked.routing)
     if asked.mysql:
         spec["mysql"] = True

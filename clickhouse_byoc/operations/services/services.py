@@ -148,9 +148,9 @@ class Services:
     def set_routing(self, name: str, routing: Routing) -> None:
         self.change(name, {"spec": {"routing": routing.value}})
 
-    def switch_zone_safe_inserts(self, name: str, *, on: bool) -> None:
-        """New replicas replace the existing ones."""
-        self.change(name, {"spec": {"zoneSafeInserts": on or None}})
+    def switch_zone_safe_inserts(self, name: str, *, on: bool | None) -> None:
+        """None returns to the default: a quorum, without a zone of its own for each replica."""
+        self.change(name, {"spec": {"zoneSafeInserts": on}})
 
     def switch_own_merges(self, name: str, *, on: bool) -> None:
         """New replicas replace the existing ones."""

@@ -1,8 +1,9 @@
 """Applies a warehouse's maintenance window to its services after a new release."""
 
+from dataclasses import replace
 from datetime import datetime
 
-from clickhouse_byoc.contract.model import Warehouse
+from clickhouse_byoc.contract.model import Service, Warehouse
 from clickhouse_byoc.contract.service_status import Phase
 from clickhouse_byoc.contract.timestamps import format_timestamp
 from clickhouse_byoc.scaling.renewal import defer, deferred_replicas, is_due
@@ -19,6 +20,14 @@ def within_window(
     if warehouse is None or warehouse.window is None:
         return seen
     return seen if is_due(seen, warehouse.window, now) and previous not in ASLEEP else defer(seen)
+
+
+def with_quorum_if_due(service: Service, warehouse: Warehouse | None, now: datetime) -> Service:
+    """Ends the wait of an earlier release's service for the default quorum. Its status records
+    that. A service that has chosen has nothing to wait for."""
+    is_open = warehouse is not None and (warehouse.window is None or warehouse.window.is_open(now))
+    waits = service.zone_safe_inserts is None and not service.read_only and not is_open
+    return replace(service, awaits_quorum=False) if service.awaits_quorum and not waits else service
 
 
 def wakes_for_window(seen: ObservedReplicas, warehouse: Warehouse | None, now: datetime) -> bool:

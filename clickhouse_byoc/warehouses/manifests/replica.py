@@ -63,7 +63,7 @@ from clickhouse_byoc.warehouses.server.config import TLS_FOLDER, UNFINISHED_QUER
 from clickhouse_byoc.warehouses.server.passwords import COLLECTIONS_KEY, file_for, secret_of
 from clickhouse_byoc.warehouses.server.shared_database import RELOADED_REVISION
 from clickhouse_byoc.warehouses.server.users import users_config
-from clickhouse_byoc.warehouses.server.zone_safety import one_in_each_zone
+from clickhouse_byoc.warehouses.server.zone_safety import one_in_each_zone, quorum_of
 
 CONFIG_FOLDER = "/etc/clickhouse-server"
 PREPROCESSED_FOLDER = f"{DATA_FOLDER}/preprocessed_configs"
@@ -79,6 +79,7 @@ SETTINGS_DIGEST = f"{GROUP}/settings"
 COMPATIBILITY = f"{GROUP}/compatibility"
 DEFAULTS_REVISION = f"{GROUP}/defaults"
 """Annotation on the same ConfigMap: which revision of our reloaded settings it has."""
+QUORUM = f"{GROUP}/insert-quorum"
 
 SECRET_VARIABLES = {
     "INTERSERVER_PASSWORD": "interserver_password",
@@ -171,6 +172,7 @@ def reloaded_settings(
     return {
         DEFAULTS_REVISION: RELOADED_REVISION,
         SETTINGS_DIGEST: settings_digest(service),
+        QUORUM: str(quorum_of(service) or ""),
         COMPATIBILITY: compatibility_for(warehouse, server_image(deployment, warehouse, service)),
     }
 
@@ -209,7 +211,7 @@ def spec_hash(deployment: Deployment, warehouse: Warehouse, service: Service) ->
 
     The image that decrypts data keys and the labels that limit the spread are not included, because
     a new release of ours is no reason to move data. Query settings, our reloaded settings, the
-    compatibility and the MySQL port change in running replicas.
+    compatibility, the quorum and the MySQL port change in running replicas.
     """
     text = json.dumps(definition(deployment, warehouse, service), sort_keys=True)
     return hashlib.sha256(text.encode()).hexdigest()[:10]

@@ -14,6 +14,7 @@ from clickhouse_byoc.contract.model import Deployment, Service, Warehouse, serve
 from clickhouse_byoc.contract.names import SIZE_LABEL
 from clickhouse_byoc.warehouses.backups.storage import backup_place
 from clickhouse_byoc.warehouses.manifests.parts import Manifest
+from clickhouse_byoc.warehouses.server.zone_safety import needs_own_zones
 
 Request = dict[str, Any]
 
@@ -36,7 +37,7 @@ def request_of(deployment: Deployment, warehouse: Warehouse, service: Service) -
         "systemTablesGranted": warehouse.system_tables_granted,
         "backupDisk": place.disk if place else "",
         "backupAccess": access if any(access) else (),
-        "zoneSafeInserts": service.zone_safe_inserts,
+        "zoneSafeInserts": needs_own_zones(service),
         "ownMerges": service.own_merges,
         "packedParts": warehouse.writes_packed_parts,
         "volumeGrows": volume.gib_for(memory_gib) > volume.size_gib,

@@ -25,7 +25,7 @@ from clickhouse_byoc.warehouses.server.shared_database import (
 )
 from clickhouse_byoc.warehouses.server.storage_profiles import PROFILES
 from clickhouse_byoc.warehouses.server.xml_document import Node, xml_document
-from clickhouse_byoc.warehouses.server.zone_safety import quorum_settings
+from clickhouse_byoc.warehouses.server.zone_safety import AWAITS_NEW_TABLES, quorum_settings
 
 ANY_ENGINE = {"database_replicated_allow_only_replicated_engine": False}
 QUERY_LIMIT = "max_concurrent_queries_for_all_users"
@@ -90,15 +90,16 @@ def profiles(
     chosen = dict(service.settings)
     fixed: dict[str, Node] = {name: {"const": ""} for name in pinned}
     people: dict[str, Node] = {**settings, **supported_settings(image, QUERY_SETTINGS), **chosen}
-    people |= quorum_settings(service)
+    quorum = quorum_settings(service, reloaded=reloaded)
+    people |= quorum
     people[QUERY_LIMIT] = user_query_limit(service)
     controller: dict[str, Node] = {**own_defaults(list(chosen)), **settings}
     # A new replica creates all tables with this profile, also those of engine Distributed.
     controller |= ANY_ENGINE
     controller |= {QUERY_LIMIT: 0, "async_insert": False}
     controller |= RELOADED_FOR_CONTROLLER if reloaded else {}
-    if service.zone_safe_inserts:
-        controller["insert_quorum"] = 0
+    # A refreshable view fills a new table at once, which no other replica has started yet.
+    controller |= {name: 0 for name in ("insert_quorum", AWAITS_NEW_TABLES) if name in quorum}
     # Replicated DDL arrives with its sender's settings, and so with the limit of another service.
     unlimited: dict[str, Node] = {QUERY_LIMIT: {"max": 0}}
     fixed[QUERY_LIMIT] = {"min": 0}  # sessions would inherit that constraint

@@ -1,40 +1,63 @@
-"""Inserts that return only when replicas in two zones have their rows.
-
-A quorum counts replicas, not zones. So the service has at most one replica in each zone.
-"""
+"""Inserts that return only when a second replica has their rows: docs/decisions/0178."""
 
 from collections.abc import Mapping
 from datetime import timedelta
 from typing import Any
 
+from clickhouse_byoc.contract.limits import INSERT_QUORUM, ZONES
 from clickhouse_byoc.contract.model import Service
 from clickhouse_byoc.contract.names import SERVICE_LABEL, SPEC_HASH_LABEL
 from clickhouse_byoc.warehouses.server.xml_document import Node
 
-MIN_QUORUM = 2
-"""The quorum is a number, because `auto` is the majority of all replicas, even sleeping ones."""
 QUORUM_TIMEOUT = timedelta(seconds=60)
 """This is shorter than the 120 seconds for which a client waits for an asynchronous insert."""
+AWAITS_NEW_TABLES = "database_replicated_enforce_synchronous_settings"
+"""Otherwise CREATE TABLE returns before the other replicas have started the table. An insert then
+finds too few of them, or they copy its part without confirming it."""
 
 
 def quorum_of(service: Service) -> int:
-    return max(MIN_QUORUM, int(dict(service.settings).get("insert_quorum", 0)))
+    """Returns the number of replicas that an insert waits for, or 0 if it waits for no other."""
+    chosen = dict(service.settings).get("insert_quorum")
+    if service.zone_safe_inserts:
+        return max(INSERT_QUORUM, int(chosen or 0))
+    if service.read_only or service.zone_safe_inserts is False or service.awaits_quorum:
+        return 0
+    quorum = INSERT_QUORUM if chosen is None else int(chosen)
+    return quorum if quorum > 1 else 0
 
 
-def quorum_settings(service: Service) -> dict[str, Node]:
-    """These settings take precedence over those of the service."""
-    if not service.zone_safe_inserts:
+def quorum_settings(service: Service, *, reloaded: bool) -> dict[str, Node]:
+    """These settings take precedence over those of the service. Without `reloaded`, it returns
+    those that are part of a replica's definition."""
+    if not (quorum_of(service) if reloaded else needs_own_zones(service)):
         return {}
     return {
         "insert_quorum": quorum_of(service),
         "insert_quorum_timeout": QUORUM_TIMEOUT // timedelta(milliseconds=1),
-        "wait_for_async_insert": True,
+        **({"wait_for_async_insert": True} if service.zone_safe_inserts else {}),
+        **({AWAITS_NEW_TABLES: True} if reloaded else {}),
     }
+
+
+def needs_own_zones(service: Service) -> bool:
+    """Returns whether a replica rather waits for a node than shares a zone with another."""
+    return bool(service.zone_safe_inserts) and max(replica_counts(service)) <= ZONES
+
+
+def replica_counts(service: Service) -> list[int]:
+    """Returns the present number of replicas, and those that its range and schedule name."""
+    bounds = service.autoscaling.horizontal
+    return [
+        service.replicas,
+        *((bounds.min_replicas, bounds.max_replicas) if bounds else ()),
+        *(rule.replicas for rule in service.schedule if rule.replicas),
+    ]
 
 
 def one_in_each_zone(service: Service, labels: Mapping[str, str]) -> dict[str, Any]:
     """Returns pod fields. Replicas of another definition do not count, or no resize could begin."""
-    if not service.zone_safe_inserts:
+    if not needs_own_zones(service):
         return {}
     alike = {name: labels[name] for name in (SERVICE_LABEL, SPEC_HASH_LABEL)}
     term = {"topologyKey": "topology.kubernetes.io/zone", "labelSelector": {"matchLabels": alike}}

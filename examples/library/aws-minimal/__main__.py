@@ -25,7 +25,7 @@ byoc = Deployment(
     ),
 )
 sales = Warehouse("sales", WarehouseArgs(deployment=byoc))
-Service("ingest", ServiceArgs(warehouse=sales, role="primary", replicas=2, memory_gib=8))
+Service("ingest", ServiceArgs(warehouse=sales, role="primary", memory_gib=8))
 
 pulumi.export("clusterName", byoc.cluster_name)
 pulumi.export("dataBucket", byoc.buckets["data"])

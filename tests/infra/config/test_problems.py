@@ -598,9 +598,11 @@ CASES: dict[str, tuple[Document, str, str | None, str]] = {
         changed(f"{SERVICES}.0.tls", {"secret": "a", "hosts": ["a.example.com:9440"]}),
         "byoc:warehouses[0].services[0].tls.hosts[0]", '"a.example.com:9440"', "main.example.com",
     ),
-    "zone-safe inserts with more replicas than zones": (
-        changed(f"{SERVICES}.0", PRIMARY | {"replicas": 4, "zoneSafeInserts": True}),
-        "byoc:warehouses[0].services[0].zoneSafeInserts", "true", "2 or 3 replicas",
+    "zone-safe inserts on a read-only service": (
+        changed(SERVICES, [PRIMARY, {
+            "name": "reader", "role": "secondary", "access": "readOnly", "zoneSafeInserts": True,
+        }]),
+        "byoc:warehouses[0].services[1].zoneSafeInserts", "true", "Use access readWrite",
     ),
     "a writing service with its own merges": (
         changed(f"{SERVICES}.0.ownMerges", True),

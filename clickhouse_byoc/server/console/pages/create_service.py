@@ -9,7 +9,7 @@ from uuid import UUID
 from fastapi import APIRouter, Query
 from starlette.responses import Response
 
-from clickhouse_byoc.contract.limits import API_IDLING, CONSOLE_REPLICAS, DEFAULT_IDLE_MINUTES
+from clickhouse_byoc.contract.limits import API_IDLING, DEFAULT_IDLE_MINUTES, DEFAULT_REPLICAS
 from clickhouse_byoc.server.console.allowlist import chosen_allowlist
 from clickhouse_byoc.server.console.forms import Form, FormDep, number
 from clickhouse_byoc.server.console.page import Opened, Page
@@ -17,7 +17,7 @@ from clickhouse_byoc.server.console.public_api import RefusedError
 
 router = APIRouter(prefix="/organizations/{organization_id}/services")
 DEFAULTS = {
-    "replicas": str(CONSOLE_REPLICAS),
+    "replicas": str(DEFAULT_REPLICAS),
     "idle": str(DEFAULT_IDLE_MINUTES),
     "sleeps": "yes" if API_IDLING else "",
     "access": "readWrite",

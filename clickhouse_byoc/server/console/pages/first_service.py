@@ -9,7 +9,7 @@ from uuid import UUID
 from fastapi import APIRouter
 from starlette.responses import Response
 
-from clickhouse_byoc.contract.limits import CONSOLE_REPLICAS
+from clickhouse_byoc.contract.limits import DEFAULT_REPLICAS
 from clickhouse_byoc.server.console.allowlist import chosen_allowlist
 from clickhouse_byoc.server.console.forms import Form, FormDep, number
 from clickhouse_byoc.server.console.page import Opened, Page
@@ -67,7 +67,7 @@ def size_fields(infrastructure_id: str, memory_gib: int | None) -> dict[str, Any
         "byocId": infrastructure_id,
         "minReplicaMemoryGb": memory_gib,
         "maxReplicaMemoryGb": memory_gib,
-        "numReplicas": CONSOLE_REPLICAS,
+        "numReplicas": DEFAULT_REPLICAS,
     }
 
 

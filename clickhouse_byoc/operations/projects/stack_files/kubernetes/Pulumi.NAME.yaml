@@ -31,5 +31,5 @@ config:
       services:
         - name: primary
           role: primary
-          replicas: 2
+          replicas: 3
           memoryGib: 8 # of each replica, with 1 CPU for every 4
