@@ -10,7 +10,6 @@ from dataclasses import replace
 
 from clickhouse_byoc.sql.databases import database_statement
 from clickhouse_byoc.sql.forms import Form
-from clickhouse_byoc.sql.mutations import ends_clause
 from clickhouse_byoc.sql.statement import Statement, first_word
 from clickhouse_byoc.sql.storage_settings import with_warehouse_storage
 from clickhouse_byoc.sql.topology import with_own_cluster
@@ -34,10 +33,10 @@ REPLICATED_FORMS = {
     for prefix in (b"", b"Shared")
 }
 LOG_ENGINES = (b"Log", b"TinyLog", b"StripeLog")
-KEEP_REPEATS = b" replicated_deduplication_window = 0"
 PLAIN_WINDOW = b"NON_REPLICATED_DEDUPLICATION_WINDOW"
 NO_EXPIRY = b", replicated_deduplication_window_seconds = 3000000000"
 """The window of an unreplicated table only counts inserts."""
+REPLICATED_WINDOW = b", replicated_deduplication_window, replicated_deduplication_window_seconds"
 DISTRIBUTED_PROFILE = "distributed_tables"
 """Allows the engine Distributed. Replicas on which it would write rows twice do not have it."""
 
@@ -92,28 +91,12 @@ def with_shared_engine(form: Form) -> Form:
     if engine in REPLICATED_FORMS:
         start, end = statement.start_of(name), statement.tokens[name].end
         text = form.text[:start] + REPLICATED_FORMS[engine] + form.text[end:]
-        return replace(
-            form, text=text if engine.startswith(b"Shared") else without_deduplication(text)
-        )
+        return replace(form, text=with_replicated_window(Statement.parse(text)).text)
     if engine in LOG_ENGINES:
         end = statement.after(clause.stop) if statement.text_at(clause.stop) == b"(" else name + 1
         unsorted = statement.replace(name, end, b" ReplicatedMergeTree ORDER BY tuple()")
-        return replace(form, text=without_deduplication(unsorted.text))
+        return replace(form, text=unsorted.text)
     return form
-
-
-def without_deduplication(definition: bytes) -> bytes:
-    """A replicated table skips an INSERT that repeats a recent one, even if those rows have been
-    deleted since. An unreplicated table does so only if its definition asks for it."""
-    statement = Statement.parse(definition)
-    if any(each.word.endswith(b"REPLICATED_DEDUPLICATION_WINDOW") for each in statement.tokens):
-        return with_replicated_window(statement).text
-    engine = statement.engine().stop
-    found = (i for i in statement.outermost() if i >= engine and ends_keys(statement, i))
-    end = next(found, len(statement.tokens))
-    if statement.has_words(end, b"SETTINGS"):
-        return statement.replace(end + 1, end + 1, KEEP_REPEATS + b",").text
-    return statement.replace(end, end, b" SETTINGS" + KEEP_REPEATS).text
 
 
 def with_replicated_window(statement: Statement) -> Statement:
@@ -126,19 +109,6 @@ def with_replicated_window(statement: Statement) -> Statement:
         lasts = size != b"0" and b"REPLICATED_DEDUPLICATION_WINDOW_SECONDS" not in words
         added = b", replicated_deduplication_window = " + size + (NO_EXPIRY if lasts else b"")
         return statement.replace(index + 3, index + 3, added)
-    for start in reversed(range(1, index)):
-        if statement.has_words(start, b"RESET", b"SETTING"):
-            return statement.replace(start, start, b" MODIFY SETTING" + KEEP_REPEATS + b",")
+    if any(statement.has_words(start, b"RESET", b"SETTING") for start in range(1, index)):
+        return statement.replace(index + 1, index + 1, REPLICATED_WINDOW)
     return statement
-
-
-def ends_keys(statement: Statement, index: int) -> bool:
-    """Checks whether a clause starts here that cannot come before SETTINGS. Its first word may also
-    be a column in a key."""
-    word, following = statement.text_at(index).upper(), statement.text_at(index + 1).upper()
-    if word in (b"EMPTY", b"POPULATE", b"CLONE"):
-        return following in (b"AS", b"DEFINER", b"SQL", b"COMMENT")
-    if word == b"COMMENT":
-        return following.startswith(b"'")
-    is_security = (word, following) in ((b"DEFINER", b"="), (b"SQL", b"SECURITY"))
-    return word == b"AS" or is_security or (word != b"," and ends_clause(statement, index))

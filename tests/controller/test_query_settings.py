@@ -58,3 +58,23 @@ def test_a_release_pins_a_setting_in_running_replicas(monkeypatch: pytest.Monkey
 def test_only_a_server_that_knows_the_pinned_setting_gets_it(version: str, knows: bool) -> None:
     text = users.users_config(LAKE.profile, MAIN, f"clickhouse/clickhouse-server:{version}")
     assert (PINNED in text) == knows
+
+
+@pytest.mark.parametrize(
+    ("chosen", "for_users"),
+    [
+        (None, "backward_compatible_choice"),
+        ({"deduplicate_insert": "disable"}, "backward_compatible_choice"),
+        ({"deduplicate_insert": "enable"}, "enable"),
+    ],
+)
+def test_only_a_service_that_asks_skips_equal_inserts_and_pipes_always_do(
+    chosen: dict[str, str] | None, for_users: str
+) -> None:
+    stage = Stage().warehouse_with(main=PRIMARY).run_until_running("main")
+    stage.edit("main", settings=chosen)
+    stage.run_until_running("main")
+    first, *_ = stage.kube.list("ConfigMap", "clickhouse", {SERVICE_LABEL: "main"})
+    found = ElementTree.fromstring(first["data"]["users.xml"])
+    assert found.findtext("profiles/default/deduplicate_insert") == for_users
+    assert found.findtext("profiles/internal/deduplicate_insert") == "enable"

@@ -41,7 +41,7 @@ class Table:
     indexes: list[str] = field(default_factory=list)
     patchable: bool = False
     has_repeats: bool = False
-    """It skips repeated inserts, but has been made to take one."""
+    """It has taken the same insert twice, so it may have equal parts."""
     detached: bool = False
     detached_partitions: list[int] = field(default_factory=list)
     pending: bool = False

@@ -58,14 +58,10 @@ def insert_values(model: Model) -> Iterator[str]:
     rows = ", ".join(f"({key}, {next(model.numbers)})" for key in range(model.pick((1, 4))))
     yield f"INSERT INTO {table} (id, n) VALUES {rows}"
     if Habit.REPEATS in model.habits and model.one_in(2):
-        # docs/clients.md: a table that was declared as replicated skips it without the setting.
-        plain = table.engine and "Replicated" not in table.engine
-        translated = plain and model.address is not Address.INSIDE
-        setting = "" if translated else " SETTINGS deduplicate_insert = 'disable'"
-        table.has_repeats |= bool(setting)
+        table.has_repeats = True
         for source, target in (each.tables for each in model.readers if len(each.tables) > 1):
             target.has_repeats |= source.has_repeats
-        yield f"INSERT INTO {table} (id, n){setting} VALUES {rows}"
+        yield f"INSERT INTO {table} (id, n) VALUES {rows}"
 
 
 def copy_rows(model: Model) -> Iterator[str]:
@@ -195,7 +191,7 @@ def detach(model: Model) -> Iterator[str]:
         table.detached = True
         yield f"DETACH TABLE {table}{model.pick((' PERMANENTLY', ' PERMANENTLY', ''))}"
     elif (partition := model.pick(range(3))) not in table.detached_partitions:
-        if table.has_repeats:  # docs/clients-reference.md: ATTACH skips the repeated part too
+        if table.has_repeats:  # docs/clients-reference.md: ATTACH leaves an equal part detached
             return
         table.detached_partitions.append(partition)
         if table.patchable:  # otherwise it is refused until a merge happens to apply them

@@ -42,6 +42,7 @@ STATEMENTS = [
     b"CREATE DATABASE IF NOT EXISTS d ON CLUSTER c ENGINE = Replicated('a', 'b', '{replica}')",
     b"ALTER TABLE t RENAME COLUMN a TO b, UPDATE b = 1 WHERE b IN s SETTINGS alter_sync = 2",
     b"ALTER TABLE t ATTACH PARTITION 1, RESET SETTING non_replicated_deduplication_window",
+    b"INSERT INTO t SETTINGS insert_deduplication_token = 'a' VALUES (1)",
     b"ALTER TABLE t MOVE PARTITION 1 TO TABLE `s\\x00`",
     b"DELETE FROM t WHERE dictHas('s', a) OR a IN (%s2) FORMAT Native" % (b"1," * 40),
     b"RENAME TABLE IF EXISTS a TO b, c TO a",

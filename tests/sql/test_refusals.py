@@ -14,19 +14,14 @@ from clickhouse_byoc.sql.statement import Statement
 from clickhouse_byoc.sql.topology import as_one_server
 
 CHANGED = (
-    "CREATE TABLE t (n Int8) ENGINE = ^MergeTree ORDER BY n~",
-    "create or replace table t (n Int8) engine=^ReplacingMergeTree(n) order by n~; -- done",
-    "REPLACE TABLE t AS other ENGINE /* old */ ^MergeTree()~",
-    "CREATE TABLE engine (a Bool DEFAULT engine = MergeTree) ENGINE = ^SummingMergeTree~",
-    "CREATE MATERIALIZED VIEW v ENGINE = ^AggregatingMergeTree~ AS SELECT engine = MergeTree",
-    "CREATE MATERIALIZED VIEW v ENGINE = ^MergeTree ORDER BY n~ SQL SECURITY NONE AS SELECT 1",
-    "CREATE TABLE t ENGINE = ^MergeTree PARTITION BY empty(format) ORDER BY comment~ COMMENT 'x'",
-    "CREATE TABLE t ENGINE = ^MergeTree TTL a, b TO DISK 'd'~ EMPTY AS SELECT 1",
-    "CREATE TABLE t ENGINE = ^MergeTree ORDER BY settings SETTINGS+ index_granularity = 4",
+    "CREATE TABLE t (n Int8) ENGINE = ^MergeTree ORDER BY n",
+    "create or replace table t (n Int8) engine=^ReplacingMergeTree(n) order by n; -- done",
+    "REPLACE TABLE t AS other ENGINE /* old */ ^MergeTree()",
+    "CREATE TABLE engine (a Bool DEFAULT engine = MergeTree) ENGINE = ^SummingMergeTree",
+    "CREATE MATERIALIZED VIEW v ENGINE = ^AggregatingMergeTree AS SELECT engine = MergeTree",
     "CREATE TABLE t ENGINE = ^MergeTree SETTINGS replicated_deduplication_window = 9",
 )
-"""^ marks the place of the prefix; ~ and + that of the setting."""
-KEEP = " replicated_deduplication_window = 0"
+"""^ marks the place of the prefix."""
 UNCHANGED = (
     "CREATE TABLE t (n Int8) ENGINE = ReplicatedMergeTree",
     "CREATE TABLE t (n Int8) ENGINE = Set COMMENT 'ENGINE = MergeTree'",
@@ -39,10 +34,7 @@ UNCHANGED = (
 
 @pytest.mark.parametrize("marked", CHANGED)
 def test_an_engine_of_the_family_is_replaced(marked):
-    typed = marked.translate({ord(mark): "" for mark in "^~+"})
-    sent = (
-        marked.replace("^", "Replicated").replace("~", f" SETTINGS{KEEP}").replace("+", f"{KEEP},")
-    )
+    typed, sent = marked.replace("^", ""), marked.replace("^", "Replicated")
     assert next_form(Form(typed.encode()), UNKNOWN_STORAGE) == Form(sent.encode())
 
 
@@ -57,8 +49,7 @@ def test_other_statements_have_no_second_form(typed):
         (
             "CREATE TABLE t Engine=Log()",
             UNKNOWN_STORAGE,
-            "CREATE TABLE t Engine= ReplicatedMergeTree ORDER BY tuple()"
-            " SETTINGS replicated_deduplication_window = 0",
+            "CREATE TABLE t Engine= ReplicatedMergeTree ORDER BY tuple()",
         ),
         (
             "CREATE TABLE t ENGINE SharedMergeTree",

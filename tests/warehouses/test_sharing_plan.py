@@ -24,9 +24,7 @@ ENGINES = {
 def test_a_shared_table_is_replicated_at_a_new_path(engine: str, expected: str) -> None:
     definition = "CREATE TABLE a.t (`n` UInt8) ENGINE = {} ORDER BY n"
     shared = replicated_definition(definition.format(engine))
-    keeps_repeats = " SETTINGS replicated_deduplication_window = 0"
-    assert shared.replace(keeps_repeats, "") == definition.format(expected)
-    assert (keeps_repeats in shared) == ("Replicated" not in engine and "MergeTree" in engine)
+    assert shared == definition.format(expected)
 
 
 def test_only_a_refreshable_view_is_created_empty() -> None:

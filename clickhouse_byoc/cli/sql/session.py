@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 from clickhouse_byoc.cli.errors import CliError
 from clickhouse_byoc.cli.output import say
 from clickhouse_byoc.cli.sql.request import Request, send
+from clickhouse_byoc.sql.deduplication import missing_settings
 from clickhouse_byoc.sql.forms import StepError
 from clickhouse_byoc.sql.recognition import needs_steps
 from clickhouse_byoc.sql.refusals import next_form
@@ -85,6 +86,8 @@ def send_replicating(
 ) -> None:
     """Translates a schema statement, whose session stays open for that and expires later. An INSERT
     first waits for the rows that it reads, unless the replica `may_lag`."""
+    added = missing_settings(request.statement, request.parameters)
+    request = replace(request, parameters={**request.parameters, **added})
     if not needs_steps(request.statement):
         send(client, target, request)
         return

@@ -1,4 +1,4 @@
-"""Fails an ATTACH PARTITION on a replica whose detached data is missing or outdated.
+"""Fails an ATTACH PARTITION whose detached data is missing, outdated or not all attached.
 
 A new replica copies no detached parts, and one that slept detaches what it had before. The server
 takes both for success. The statement is not sent elsewhere: what another replica has may be the
@@ -14,7 +14,7 @@ from clickhouse_byoc.ingress.translator.client import Client
 from clickhouse_byoc.sql.context import Table
 from clickhouse_byoc.sql.forms import ACCESS_DENIED, StepError, Steps, failure, select_rows
 
-NO_SUCH_DATA_PART = "232"
+NO_SUCH_DATA_PART, DUPLICATE_DATA_PART = "232", "235"
 NOT_COMPARED = (
     "The detached data of the replicas could not be compared, so the partition may still be"
     " detached. Repeat the statement. The cause is: "
@@ -26,6 +26,15 @@ FROM system.detached_parts
 WHERE (database, table) = %s AND reason = '' AND max_block_number IS NOT NULL
 GROUP BY partition_id
 )"""
+DETACHED_COUNTS = b"""(
+SELECT partition_id, count() AS parts FROM system.detached_parts
+WHERE (database, table) IN [%s] AND reason = '' GROUP BY partition_id
+)"""
+EQUAL_PARTS = (
+    "Some parts are still detached, because they have the same rows as one that was attached"
+    " (partition IDs {}). To attach them, set the table's replicated_deduplication_window to 0,"
+    " repeat the statement, and reset that setting."
+)
 NOT_VISIBLE = (
     "The table has as many rows as before, and it is unknown whether another replica has the"
     " detached data. To have the replicas compared, grant SELECT ON system.detached_parts to this"
@@ -77,6 +86,21 @@ def detached_versions(tables: Sequence[Table]) -> Steps[Versions | None]:
                 raise failure(error.reply.code, NOT_COMPARED + error.reply.reason) from None
             return None
     return found
+
+
+def count_detached(tables: Sequence[Table]) -> Steps[dict[str, int]]:
+    """Returns the number of detached parts in each partition."""
+    source = DETACHED_COUNTS % b", ".join(table.pair for table in tables)
+    rows = yield from select_rows(source, b"partition_id", b"parts")
+    return {partition: int(parts) for partition, parts in rows}
+
+
+def check_whole(tables: Sequence[Table], before: Mapping[str, int]) -> Steps[None]:
+    """Raises StepError if a partition was attached only in part. A table with a deduplication
+    window attaches only one of several equal parts, whatever the settings of the query."""
+    after = yield from count_detached(tables)
+    if left := sorted(each for each, parts in after.items() if parts < before.get(each, 0)):
+        raise failure(DUPLICATE_DATA_PART, EQUAL_PARTS.format(", ".join(left[:5])))
 
 
 def count_rows(tables: Sequence[Table]) -> Steps[list[list[str]]]:

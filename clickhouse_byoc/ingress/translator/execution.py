@@ -12,6 +12,8 @@ from clickhouse_byoc.ingress.translator.attaching import (
     check_attached,
     check_current,
     check_rows_changed,
+    check_whole,
+    count_detached,
     count_rows,
     detached_versions,
     find_holders,
@@ -243,9 +245,12 @@ async def attach(client: Client, statement: Statement) -> Answer:
         return await attach_unseen(client, statement, tables)
     others = await client.wait_for(find_holders(client, tables))
     check_current(before, others)
+    parts = await client.ask(count_detached(tables)) if before else {}
     answer = await run_until_accepted(client, Form(statement.text))
     if answer.ok:
         check_attached(before, await client.ask(detached_versions(tables)), others)
+    if answer.ok and parts:
+        await client.ask(check_whole(tables, parts))
     return answer
 
 

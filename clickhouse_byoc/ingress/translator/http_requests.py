@@ -33,6 +33,7 @@ from clickhouse_byoc.ingress.translator.http_session import (
 from clickhouse_byoc.ingress.translator.keep_alive import with_keep_alive
 from clickhouse_byoc.ingress.translator.native_connections import READ_TIMEOUT_S, forward
 from clickhouse_byoc.ingress.translator.resources import Memory, Share, compute
+from clickhouse_byoc.sql.deduplication import missing_settings
 from clickhouse_byoc.sql.forms import Question, StepError
 from clickhouse_byoc.sql.limits import MAX_STATEMENT_BYTES, check_size
 from clickhouse_byoc.sql.recognition import STATEMENT_START_BYTES, needs_translator, without_rows
@@ -100,7 +101,9 @@ async def inflate(request: Request, share: Share) -> bool:
     await read_body(request, share, MAX_STATEMENT_BYTES)
     check_size(len(request.body))
     text = decompress(request.encoding, request.body, MAX_STATEMENT_BYTES)
-    if text is None or not needs_translator(text):
+    if text is None:
+        return False
+    if not needs_translator(text) and not await compute(text, partial(missing_settings, text, {})):
         return False
     share.reserve(len(text))
     request.body, request.headers = text, without(request.headers, ENCODINGS)
@@ -154,6 +157,9 @@ async def answer_request(
         if request.is_on(CLOSE_SESSION):  # if that fails, the session expires
             await http.send(Question(b"SELECT 1", {CLOSE_SESSION: "1"}))
         return answer
+    given = {name.decode("latin-1"): value.decode("latin-1") for name, value in http.parameters}
+    added = await compute(text, partial(missing_settings, text, given))
+    client.http.parameters = override(client.http.parameters, added)
     return await client.watch(await_response(client, request, await prepare_query(client, text)))
 
 

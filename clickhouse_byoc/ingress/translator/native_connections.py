@@ -12,6 +12,7 @@ import uuid
 from collections.abc import AsyncIterator, Coroutine
 from contextlib import asynccontextmanager, suppress
 from dataclasses import dataclass, replace
+from functools import partial
 from typing import Any
 
 import httpx
@@ -26,7 +27,8 @@ from clickhouse_byoc.ingress.translator.keep_alive import with_keep_alive
 from clickhouse_byoc.ingress.translator.native_link import MAX_HELLO_BYTES, Link, connect
 from clickhouse_byoc.ingress.translator.native_protocol import PacketReader, ProtocolError, Query
 from clickhouse_byoc.ingress.translator.native_session import NativeSession
-from clickhouse_byoc.ingress.translator.resources import Memory, Share
+from clickhouse_byoc.ingress.translator.resources import Memory, Share, compute
+from clickhouse_byoc.sql.deduplication import may_ask, missing_settings
 from clickhouse_byoc.sql.forms import (
     CANCELLED,
     QUESTION_TIMEOUT_S,
@@ -181,7 +183,10 @@ class Connection:
                     self.link.remember(text)
                     if needs_translator(text):
                         check_size(size)
-                        return query, text + await packets.read_bytes(size - len(text))
+                        text += await packets.read_bytes(size - len(text))
+                        return await with_deduplication(query, text), text
+                if (completed := await with_deduplication(query, text)) != query:
+                    packets.read[:] = completed.encode_start(size) + text
                 for left in range(size - len(text), 0, -STATEMENT_START_BYTES):
                     self.link.writer.write(packets.take())
                     await self.link.writer.drain()
@@ -272,6 +277,14 @@ class Connection:
         if await client.watch(session.ensure_open()) is not True:
             return no_answer(self.link.address, "it was closed, and the statement has not run")
         return query.encode(shown, client.trail.mark.encode() if shown != text else b"")
+
+
+async def with_deduplication(query: Query, text: bytes) -> Query:
+    given = {each.name.decode("latin-1"): each.value.decode("latin-1") for each in query.settings}
+    find = partial(missing_settings, text, given)
+    missing = await compute(text, find) if may_ask(text) else find()
+    added = (protocol.Setting(name.encode(), value.encode()) for name, value in missing.items())
+    return replace(query, settings=[*query.settings, *added])
 
 
 def packet_for(answer: Answer) -> bytes:

@@ -104,14 +104,18 @@ class Query:
     """Values are quoted."""
 
     def encode(self, text: bytes, os_user: bytes = b"") -> bytes:
+        end = self.encode_settings(self.parameters) if self.revision >= WITH_PARAMETERS else b""
+        return b"".join([self.encode_start(len(text), os_user), text, end])
+
+    def encode_start(self, text_bytes: int, os_user: bytes = b"") -> bytes:
+        """Encodes what precedes the text."""
         before, own_user, after = self.client_info
         return b"".join(
             [
                 *(number(QUERY), string(self.id)),
                 *(before, string(os_user) if os_user and own_user else own_user, after),
                 *(self.encode_settings(self.settings), self.stage, number(self.compressed)),
-                *(number(len(text)), text),
-                self.encode_settings(self.parameters) if self.revision >= WITH_PARAMETERS else b"",
+                number(text_bytes),
             ]
         )
 

@@ -11,6 +11,7 @@ from clickhouse_byoc.contract.pipes.sources import KafkaSource
 from clickhouse_byoc.errors import InvalidRequestError
 from clickhouse_byoc.operations.pipes.discovery import Replica
 from clickhouse_byoc.operations.pipes.rules import check_sql_fields
+from clickhouse_byoc.sql.deduplication import DEDUPLICATING, TOKEN
 from clickhouse_byoc.warehouses.pipes import connection, samples
 from clickhouse_byoc.warehouses.pipes.failures import BAD_VALUE
 from clickhouse_byoc.warehouses.pipes.fields import KAFKA_FIELDS, PROBLEM, Layout, Settings, by_name
@@ -64,7 +65,8 @@ def retry_messages(replica: Replica, pipe: Pipe) -> Retried:
             keys = ", ".join(map(key_of, good))
             token = hashlib.sha256(f"{pipe.uid}{keys}".encode()).hexdigest()
             chosen: Settings = {
-                "insert_deduplication_token": token,
+                **DEDUPLICATING,
+                TOKEN: token,
                 "async_insert": 0,
                 "max_threads": 1,
             }

@@ -27,6 +27,7 @@ from clickhouse_byoc.operations.sql.target import Target, client_for
 from clickhouse_byoc.server.api.problems import ApiError, Problem, to_api_error
 from clickhouse_byoc.server.api.query_files import FileKind
 from clickhouse_byoc.server.api.responses import failure
+from clickhouse_byoc.sql.deduplication import missing_settings
 from clickhouse_byoc.sql.forms import Form, Reply, StepError
 from clickhouse_byoc.sql.limits import MAX_STATEMENT_BYTES
 from clickhouse_byoc.sql.recognition import needs_steps
@@ -160,10 +161,11 @@ class QueryResponse(Response):
     def open(self) -> httpx.Response:
         self._found = cluster, console = self.find()
         self._client = client = console.connect(cluster)
+        added = missing_settings(self.query.sql, self.query.parameters)
         sender = StepSender(
             client=client,
             target=console.target,
-            parameters={**self.query.parameters, "query_id": self.query.query_id},
+            parameters={**self.query.parameters, **added, "query_id": self.query.query_id},
             is_cancelled=lambda: self._abandoned,
         )
         sql = self.query.sql

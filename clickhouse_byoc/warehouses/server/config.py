@@ -25,6 +25,7 @@ from clickhouse_byoc.warehouses.manifests.parts import LISTEN_ADDRESS
 from clickhouse_byoc.warehouses.server.data_keys import KEYS_FILE, KEYS_FOLDER
 from clickhouse_byoc.warehouses.server.query_limits import server_query_limit
 from clickhouse_byoc.warehouses.server.shared_database import (
+    BUFFER_PROFILE,
     DATABASE_SETTINGS,
     REPLICATED_TABLE_SETTINGS,
     TABLE_SETTINGS,
@@ -97,6 +98,8 @@ def server_config(
             **open_ssl(deployment, service),
             **coordination(warehouse, service, rid),
             **users(warehouse),
+            # A server reads it when it starts. It is no reason to replace a replica.
+            **({} if for_hash else {"buffer_profile": BUFFER_PROFILE}),
             # A name of its own keeps the rules of a user from replacing this one.
             "http_forbid_headers": {"header_regexp_metadata": METADATA_HEADERS},
             **resources(service.size),

@@ -26,7 +26,7 @@ ADJUSTABLE = frozenset(
         "access_control_improvements.allow_impersonate_user",
         # Earlier releases left these open, so stored objects may set them.
         *("async_load_databases", "async_insert_queue_flush_on_shutdown"),
-        *("google_protos_path", INSERT_LOG),
+        *("google_protos_path", INSERT_LOG, "buffer_profile"),
     }
 )
 """Defaults of the product, and parts of its sections that it does not use."""

@@ -46,8 +46,7 @@ QUERY_SETTINGS = {
 }
 
 MYSQL_SETTINGS = {
-    # Programs written for MySQL send the same INSERT twice, and expect both rows.
-    "insert_deduplicate": Setting(0),
+    # Programs written for MySQL expect both of two equal INSERTs, whatever the service has chosen.
     "deduplicate_insert": Setting("disable", since=(26, 2)),
     # Its user ends with the interface, and a view must not stop working then.
     "default_view_definer": Setting(DEFAULT_USER, since=(24, 2)),
@@ -68,6 +67,20 @@ RELOADED_PINS = {
     # Replicas apply an ALTER without it, so Keeper would get a definition that none can create.
     "enable_positional_arguments_for_projections": Setting(0, since=(25, 12)),
 }
+RELOADED_KEEP_REPEATS = {
+    # A replicated table would skip an INSERT that equals a recent one, even after a DELETE.
+    # With `disable`, the server would also ignore a query that turns on one of the other two.
+    "deduplicate_insert": Setting("backward_compatible_choice", since=(26, 2)),
+    "insert_deduplicate": Setting(0),
+    "async_insert_deduplicate": Setting(0),
+}
+RELOADED_SKIP_REPEATS = {
+    # Pipes insert with the controller's profile, and repeat a batch after a failure.
+    "deduplicate_insert": Setting("enable", since=(26, 2)),
+    "insert_deduplicate": Setting(1),
+}
+BUFFER_PROFILE = "buffer_tables"
+"""Buffer tables are flushed with this profile. By default it would be the controller's."""
 RELOADED_FOR_CONTROLLER = {
     # These win over a profile TO ALL, so the controller can always exempt itself from it.
     "readonly": 0,
@@ -80,7 +93,7 @@ EARLIER_DEFAULTS = {
     "kill_throw_if_noop": Setting(0, since=(26, 11)),
 }
 """Only a server that is known to have these gets them. `compatibility` covers the others."""
-RELOADED_REVISION = "1"
+RELOADED_REVISION = "2"
 """Running replicas get the groups above without being replaced. Raise this with each change."""
 
 TABLE_SETTINGS = {

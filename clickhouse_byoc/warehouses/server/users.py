@@ -14,13 +14,16 @@ from clickhouse_byoc.contract.service_spec import Size
 from clickhouse_byoc.sql.refusals import DISTRIBUTED_PROFILE
 from clickhouse_byoc.warehouses.server.query_limits import query_limits, user_query_limit
 from clickhouse_byoc.warehouses.server.shared_database import (
+    BUFFER_PROFILE,
     DATABASE_SETTINGS,
     EARLIER_DEFAULTS,
     MYSQL_SETTINGS,
     PINNED_SETTINGS,
     QUERY_SETTINGS,
     RELOADED_FOR_CONTROLLER,
+    RELOADED_KEEP_REPEATS,
     RELOADED_PINS,
+    RELOADED_SKIP_REPEATS,
     supported_settings,
 )
 from clickhouse_byoc.warehouses.server.storage_profiles import PROFILES
@@ -45,6 +48,7 @@ def users_config(
 ) -> str:
     """`reloaded` includes the settings that are no reason to replace a replica."""
     own = profiles(profile, service, image, reloaded=reloaded, compatibility=compatibility)
+    own |= buffer_profile(image) if reloaded else {}
     return xml_document(
         "clickhouse",
         {
@@ -97,7 +101,11 @@ def profiles(
     # A new replica creates all tables with this profile, also those of engine Distributed.
     controller |= ANY_ENGINE
     controller |= {QUERY_LIMIT: 0, "async_insert": False}
-    controller |= RELOADED_FOR_CONTROLLER if reloaded else {}
+    if reloaded:
+        controller |= RELOADED_FOR_CONTROLLER | supported_settings(image, RELOADED_SKIP_REPEATS)
+    # A service's `disable` gets our default, with which a token still works.
+    if reloaded and chosen.get("deduplicate_insert") != "enable":
+        people |= supported_settings(image, RELOADED_KEEP_REPEATS)
     # A refreshable view fills a new table at once, which no other replica has started yet.
     controller |= {name: 0 for name in ("insert_quorum", AWAITS_NEW_TABLES) if name in quorum}
     # Replicated DDL arrives with its sender's settings, and so with the limit of another service.
@@ -120,6 +128,11 @@ def distributed_profile(image: str) -> dict[str, Node]:
     """The server counts Distributed among the unreplicated engines. Users may create such tables
     where it writes their rows once."""
     return {DISTRIBUTED_PROFILE: ANY_ENGINE} if supported_settings(image, DATABASE_SETTINGS) else {}
+
+
+def buffer_profile(image: str) -> dict[str, Node]:
+    settings = supported_settings(image, RELOADED_KEEP_REPEATS)
+    return {BUFFER_PROFILE: {"profile": "internal", **settings}}
 
 
 def mysql_profile(service: Service, image: str) -> dict[str, Node]:

@@ -1,6 +1,9 @@
 """HAProxy's rules that choose a replica for each HTTP request, and recognize schema statements."""
 
+from urllib.parse import urlencode
+
 from clickhouse_byoc.contract.ingress import IngressFiles, Table
+from clickhouse_byoc.sql.deduplication import ASKING_INSERT, DEDUPLICATING, ON, SWITCH, TOKEN
 from clickhouse_byoc.sql.recognition import NEEDS_TRANSLATOR, OWN_ROWS, STATEMENT_START_BYTES
 
 BLOCK_COMMENT = r"(?<comment>/\*(?:[^*/]++|(?&comment)|\*(?!/)|/(?!\*))*+\*/)"
@@ -110,4 +113,11 @@ if METH_POST !in_url readable !wants_progress
     http-request set-var(txn.translated) bool(1) \
 if METH_POST !in_url readable !wants_progress {{ req.body_len lt {STATEMENT_START_BYTES} }}
     acl translated var(txn.translated) -m found
+    # The server ignores a token unless deduplication is on. The client's own parameters win.
+    acl asks_in_url url_param({TOKEN}) -m len 1:
+    acl asks_in_url url_param({SWITCH}) -i -m str {" ".join(ON)}
+    acl asks_in_url url_param(query),url_dec(1) -i -m reg '^{BLANKS}{ASKING_INSERT}'
+    acl asks_in_body req.body -i -m reg '^{BLANKS}{ASKING_INSERT}'
+    http-request set-query {urlencode(DEDUPLICATING)}&%[query] \
+if METH_POST asks_in_url || METH_POST !in_url !compressed asks_in_body
 """

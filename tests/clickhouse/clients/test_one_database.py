@@ -121,24 +121,6 @@ def test_a_schema_for_one_server_holds_everywhere_when_its_statements_return(ing
     assert on_all(servers, tables) == {"[]"}
 
 
-@pytest.mark.parametrize(
-    ("declared", "rows"),
-    [
-        ("Log COMMENT 'kept'", 2),
-        ("MergeTree ORDER BY n", 2),
-        ("MergeTree ORDER BY n SETTINGS non_replicated_deduplication_window = 9", 1),
-        ("ReplicatedMergeTree ORDER BY n", 1),
-    ],
-)
-def test_a_repeated_insert_is_skipped_only_where_one_server_would(ingress, declared, rows):
-    sql = ingress.connect()
-    sql(f"CREATE OR REPLACE TABLE repeats (n Int8) ENGINE = {declared}")
-    for _ in range(2):
-        sql("INSERT INTO repeats VALUES (1)")
-        sql("INSERT INTO repeats VALUES (2)", deduplicate_insert="disable")
-    assert sql("SELECT countIf(n = 1), countIf(n = 2) FROM repeats") == f"{rows}\t2"
-
-
 def test_errors_are_the_servers_and_nothing_unreplicated_gets_through(ingress):
     sql = ingress.connect()
     for statement, error in {

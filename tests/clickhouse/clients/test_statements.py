@@ -230,23 +230,6 @@ def test_migrations_run_without_a_failed_query(ingress, servers):
         sql("RENAME TABLE spans TO one, missing TO two")
 
 
-def test_the_window_for_repeated_inserts_is_carried_over(ingress):
-    sql, window = ingress.connect(), "non_replicated_deduplication_window"
-
-    def rows_after_a_retry() -> str:
-        sql("TRUNCATE TABLE orders")
-        for _ in range(2):
-            sql("INSERT INTO orders VALUES (1)")
-        return sql("SELECT count() FROM orders")
-
-    sql(f"CREATE TABLE orders {TABLE} SETTINGS {window} = 0")
-    assert rows_after_a_retry() == "2"
-    sql(f"ALTER TABLE orders MODIFY SETTING {window} = 100")
-    assert rows_after_a_retry() == "1"
-    sql(f"ALTER TABLE orders RESET SETTING {window}")
-    assert rows_after_a_retry() == "2"
-
-
 def test_a_database_is_emptied(ingress, servers):
     sql, tables = ingress.connect(), "SELECT count() FROM system.tables WHERE database = 'trial'"
     rows = "SELECT (SELECT count() FROM trial.a), (SELECT count() FROM trial.`b'c`)"

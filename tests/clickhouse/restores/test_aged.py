@@ -152,9 +152,7 @@ def test_an_imported_database_works(pair, server, tmp_path):
     site = Site(source=server, second_shard=server, replicas=list(pair.source))
     source = replace(site.source_at(password=DEFAULT_PASSWORD), user="default")
     assert site.run("copy", source, activate=True).failures == []
-    # An import keeps the behaviour of a plain server, which takes the same rows twice.
-    kept = " SETTINGS replicated_deduplication_window = 0, "
-    check_copy(pair, {k: v.replace(" SETTINGS ", kept) for k, v in state.items()}, tmp_path)
+    check_copy(pair, state, tmp_path)
 
 
 def repairs(pair) -> RestoreRepairs:
