@@ -38,11 +38,14 @@ class Answer:
 @dataclass(kw_only=True)
 class Connection:
     address: str
+    port: int | None = None
+    """By default, the usual one of the protocol."""
     password: str = field(repr=False)
     user: str = "default"
     name: str = ""
     """Whom to ask for over TLS."""
     trusted: ssl.SSLContext | None = None
+    settings: Mapping[str, str] = field(default_factory=SETTINGS.copy)
     parameters: Mapping[str, str] = field(default_factory=dict)
     keeps_open: bool = True
     timeout_s: float = TIMEOUT_S
@@ -50,7 +53,7 @@ class Connection:
 
     def ask(self, sql: str) -> Answer:
         login = b64encode(f"{self.user}:{self.password}".encode()).decode()
-        target = "/?" + urlencode({**SETTINGS, **self.parameters})
+        target = "/?" + urlencode({**self.settings, **self.parameters})
         try:
             connection = self.open()
             connection.request("POST", target, sql.encode(), {"Authorization": f"Basic {login}"})
@@ -69,7 +72,7 @@ class Connection:
         if kept and kept.sock and not select.select([kept.sock], [], [], 0)[0]:
             return kept
         self.close()
-        port = HTTPS_PORT if self.trusted else HTTP_PORT
+        port = self.port or (HTTPS_PORT if self.trusted else HTTP_PORT)
         self.opened = http.client.HTTPConnection(self.name or self.address, port)
         plain = socket.create_connection((self.address, port), self.timeout_s)
         plain.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)

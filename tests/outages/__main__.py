@@ -7,10 +7,9 @@ import itertools
 import sys
 import time
 
-from tests.outages.faults import CHANGES, FAULTS, PRIMARY
+from tests.outages.faults import CHANGES, FAULTS
 from tests.outages.incident import Incident, incident_of
 from tests.stack.checkout import PROJECT, Checkout, shell_env
-from tests.stack.operating import edit_service
 
 HEADER = """\
 | incident | last failed request | failed requests | rows lost | critical alert pending | command |
@@ -25,14 +24,11 @@ def main() -> int:
     add("--seed", type=int, default=1, help="of the first incident; the next ones count up")
     add("--minutes", type=float, default=0, help="no further incident begins after this time")
     add("--lasts", type=float, default=60, metavar="SECONDS", help="how long each fault lasts")
-    add("--zone-safe", action="store_true", help="with zone-safe inserts and three replicas")
     given = parser.parse_args()
     named = [each.split("+") for each in given.incidents]
     if unknown := set().union(*named) - {*CHANGES, *FAULTS}:
         parser.error(f"unknown: {', '.join(sorted(unknown))}. Use {known}.")
     stack = Checkout(folder=PROJECT, env=shell_env())
-    if given.zone_safe:
-        edit_service(stack, PRIMARY, replicas=3, zoneSafeInserts=True)
     deadline_s = time.monotonic() + given.minutes * 60
     print(HEADER)
     for names in named or map(incident_of, itertools.count(given.seed)):

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import time
 import uuid
 from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, contextmanager, suppress
@@ -85,18 +84,6 @@ def warehouse_in(stack: Checkout) -> Warehouse:
     return Warehouse(stack=stack, controller=None, patience_s=PATIENCE_S)
 
 
-def lose_zone_ahead(stack: Checkout) -> None:
-    """The other replicas have not fetched its last inserts."""
-    pod, replicas = serving_pod(stack), warehouse_in(stack).replicas(serving_only=False)
-    others = [each for each in replicas.values() if each.address != pod.status.podIP]
-    for other in others:
-        other.ask("SYSTEM STOP FETCHES")
-    time.sleep(8)
-    lose_zone(stack, pod)
-    for other in others:
-        other.ask("SYSTEM START FETCHES")
-
-
 @contextmanager
 def unloadable_table(stack: Checkout) -> Iterator[None]:
     """A wrong key in a named collection. The service has to answer before anyone can remove it."""
@@ -150,16 +137,6 @@ def bucket_answers(status: int, code: str, *, at_start: bool = False) -> Fault:
 
 
 @contextmanager
-def reads_refused(stack: Checkout) -> Iterator[None]:
-    """ClickHouse takes a part for broken if the bucket refuses to return it."""
-    with bucket_answers(403, "AccessDenied")(stack):
-        for replica in warehouse_in(stack).replicas().values():
-            replica.ask("SYSTEM DROP FILESYSTEM CACHE")
-            replica.ask("SELECT sum(id) FROM merge('^acked_')")
-        yield
-
-
-@contextmanager
 def failed_upgrade(stack: Checkout) -> Iterator[None]:
     edit_service(stack, PRIMARY, image="clickhouse/no-such-server:1")
     try:
@@ -191,7 +168,6 @@ FAULTS: dict[str, Fault] = {
     "server-killed": at_once(lambda stack: kill_servers(uid_of(serving_pod(stack)))),
     "server-frozen": lambda stack: suspended(processes_of(uid_of(serving_pod(stack)))),
     "zone-lost": at_once(lose_zone),
-    "zone-lost-ahead": at_once(lose_zone_ahead),
     "volume-full": at_once(lambda stack: fill_volume(stack, serving_pod(stack))),
     "unloadable-table": unloadable_table,
     "volume-lost": at_once(destroy_volume),
@@ -199,13 +175,11 @@ FAULTS: dict[str, Fault] = {
     "bucket-503": bucket_answers(503, "SlowDown"),
     "bucket-403": bucket_answers(403, "AccessDenied"),
     "bucket-403-at-start": bucket_answers(403, "AccessDenied", at_start=True),
-    "reads-refused": reads_refused,
     "failed-upgrade": failed_upgrade,
     "controller-down": controller_down,
     "ingress-deleted": deleted(Pod, {}, INGRESS_NAMESPACE),
 }
-LOSE_A_ZONE = {"zone-lost", "zone-lost-ahead"}
-DESTROY_A_COPY = {*LOSE_A_ZONE, "volume-lost"}
+DESTROY_A_COPY = {"zone-lost", "volume-lost"}
 """Two of these together may destroy both copies of the data."""
 NEED_A_HEALTHY_SERVICE = {"volume-full", "unloadable-table"}
 """To begin. So they come first."""

@@ -16,6 +16,7 @@ from dataclasses import dataclass, field, replace
 import httpx
 from lightkube.resources.core_v1 import Pod
 
+from clickhouse_byoc.contract.limits import INSERT_QUORUM
 from clickhouse_byoc.contract.names import MONITORING_NAMESPACE
 from tests.differential.connection import Connection
 from tests.differential.script import Address
@@ -24,7 +25,6 @@ from tests.outages.faults import (
     CHANGES,
     DESTROY_A_COPY,
     FAULTS,
-    LOSE_A_ZONE,
     NEED_A_HEALTHY_SERVICE,
     PATIENCE_S,
     PRIMARY,
@@ -40,7 +40,6 @@ ALERT_BEGINS_WITHIN_S = 150
 """An outage of this length must have a critical alert, at least a pending one."""
 DISCARD = re.compile(r"has no node.*?`(byoc replica discard \w+)`")
 MERGE = re.compile(r"ALTER TABLE \S+ MODIFY SETTING always_fetch_merged_part = 0")
-RESTORE = re.compile(r"`byoc (warehouse restore-parts [^`]+)`")
 ENLARGE = re.compile(r"full\b.*?`(byoc warehouse volume [^`]+)`")
 
 
@@ -150,7 +149,7 @@ class Incident:
             thread.join()
         unmount_deleted_volumes(self.stack)
         if not DESTROY_A_COPY.intersection(self.names):
-            self.restore_parts(warehouse, client)
+            self.wait_for_rows(warehouse, client)
         self.check_rows(warehouse, client)
         self.check_alerts(outcome)
         if not outcome.problems:
@@ -175,7 +174,7 @@ class Incident:
         def is_healed() -> bool:
             self.watch_alerts(client)
             advice = self.conditions()
-            if LOSE_A_ZONE.intersection(self.names) and (found := DISCARD.search(advice)):
+            if "zone-lost" in self.names and (found := DISCARD.search(advice)):
                 self.follow(f".venv/bin/{found[1]} --yes", "`byoc replica discard`", outcome)
             if found := ENLARGE.search(advice):
                 self.follow(f".venv/bin/{found[1]}", "`byoc warehouse volume`", outcome)
@@ -191,15 +190,11 @@ class Incident:
             answer = self.stack.run(*shlex.split(command), env=self.stack.stack_env())
             outcome.commands += [] if answer.code else [label]
 
-    def restore_parts(self, warehouse: Warehouse, client: Client) -> None:
-        """Servers give up intact parts while the bucket refuses them. The status has to say so."""
+    def wait_for_rows(self, warehouse: Warehouse, client: Client) -> None:
+        """Parts that were set aside while the bucket refused them return without a command."""
 
         def is_complete() -> bool:
             self.watch_alerts(client)
-            found = RESTORE.search(self.conditions())
-            if found and "PartsLost" in client.outcome.alerts:  # users act on the alert
-                self.stack.byoc(*found[1].split())
-                client.outcome.commands[:] = {*client.outcome.commands, "`restore-parts`"}
             if found := MERGE.search(self.conditions()):
                 warehouse.connect(Address.INSIDE).ask(found[0])
             answers = (each.ask(select) for each in warehouse.replicas().values())
@@ -224,8 +219,8 @@ class Incident:
                 outcome.problems.append(f"{name} has rows twice")
         if outcome.lost_rows and not DESTROY_A_COPY.intersection(self.names):
             outcome.problems.append("rows are lost, although no copy was destroyed")
-        if outcome.lost_rows and service(self.stack, PRIMARY)["spec"].get("zoneSafeInserts"):
-            outcome.problems.append("rows are lost, although inserts were zone-safe")
+        if outcome.lost_rows and service(self.stack, PRIMARY)["spec"]["replicas"] > INSERT_QUORUM:
+            outcome.problems.append("rows are lost, although inserts waited for a second replica")
         if outcome.lost_rows or given_up:
             self.acknowledge_loss(client)
 

@@ -7,9 +7,11 @@ import urllib.request
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import AbstractContextManager, contextmanager, suppress
+from http import HTTPStatus
 from typing import Any
 
 import psutil
+from lightkube import ApiError
 from lightkube.operators import exists
 from lightkube.resources.core_v1 import Node, PersistentVolumeClaim, Pod
 
@@ -60,6 +62,26 @@ def kill_servers(uid: str) -> None:
     for process in processes_of(uid):
         with suppress(psutil.NoSuchProcess):
             process.kill()
+
+
+def evict(stack: Checkout, pod: Pod) -> None:
+    """Does nothing if the disruption budget refuses, or the pod is gone."""
+    name = pod.metadata.name
+    eviction = Pod.Eviction.from_dict(
+        {
+            "metadata": {"name": name, "namespace": NAMESPACE},
+            "deleteOptions": {"preconditions": {"uid": uid_of(pod)}},
+        }
+    )
+    try:
+        stack.kube().create(eviction, name, namespace=NAMESPACE)
+    except ApiError as error:
+        if error.status.code not in (
+            HTTPStatus.TOO_MANY_REQUESTS,
+            HTTPStatus.CONFLICT,
+            HTTPStatus.NOT_FOUND,
+        ):
+            raise
 
 
 Harm = Callable[[Checkout, set[str]], AbstractContextManager[None]]

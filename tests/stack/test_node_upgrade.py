@@ -2,36 +2,14 @@
 
 from __future__ import annotations
 
-from http import HTTPStatus
-
-from lightkube import ApiError
 from lightkube.resources.core_v1 import Pod
 
-from tests.stack.breaking import uid_of
+from tests.stack.breaking import evict, uid_of
 from tests.stack.checkout import Checkout
 from tests.stack.load import SERVICES, drop_table, every_row_is_there_once, steady_load
 from tests.stack.operating import Capacity, settle
 from tests.stack.sql import NAMESPACE
 from tests.waiting import wait_for
-
-
-def evict(stack: Checkout, pod: Pod) -> None:
-    name = pod.metadata.name
-    eviction = Pod.Eviction.from_dict(
-        {
-            "metadata": {"name": name, "namespace": NAMESPACE},
-            "deleteOptions": {"preconditions": {"uid": uid_of(pod)}},
-        }
-    )
-    try:
-        stack.kube().create(eviction, name, namespace=NAMESPACE)
-    except ApiError as error:
-        if error.status.code not in (
-            HTTPStatus.TOO_MANY_REQUESTS,
-            HTTPStatus.CONFLICT,
-            HTTPStatus.NOT_FOUND,
-        ):
-            raise
 
 
 def test_evictions_end_and_lose_no_row(stack: Checkout) -> None:

@@ -1,12 +1,10 @@
-"""A few incidents of the fault test. `python -m tests.outages` generates more."""
-
-import pytest
+"""An incident of the fault test. `python -m tests.outages` generates more."""
 
 from tests.outages.incident import Incident
 from tests.stack.checkout import Checkout
 
 
-@pytest.mark.parametrize("names", ["statefulsets-deleted+credentials-deleted", "zone-lost"])
-def test_the_service_heals_and_loses_no_row_in_silence(stack: Checkout, names: str) -> None:
-    outcome = Incident(stack=stack, names=names.split("+"), lasts_s=10).play()
+def test_the_service_heals_after_its_objects_are_deleted(stack: Checkout) -> None:
+    names = ["statefulsets-deleted", "credentials-deleted"]
+    outcome = Incident(stack=stack, names=names, lasts_s=10).play()
     assert not outcome.problems, outcome
