@@ -14,6 +14,7 @@ from clickhouse_byoc.contract.loss import Loss
 from clickhouse_byoc.contract.metadata import Metadata
 from clickhouse_byoc.contract.releases import Images, Release
 from clickhouse_byoc.contract.restore import EarlierRestores, Restore
+from clickhouse_byoc.contract.routing import Routing
 from clickhouse_byoc.contract.seeded_restart import SeededRestart
 from clickhouse_byoc.contract.separation import account_prefix
 from clickhouse_byoc.contract.server_cloud import ServerCloud
@@ -27,6 +28,8 @@ class Front(StrEnum):
 
     REPLICAS = "replicas"
     ACTIVATOR = "activator"
+    HELD = "held"
+    """The service is awake, and the activator holds its clients until they have a replica."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -168,10 +171,16 @@ class Service(ServiceSpec, Metadata):
     """The service has run under a release without the default quorum, and has not got it yet."""
     activator_port: int | None = None
     front: Front = Front.REPLICAS
+    front_replica: str | None = None
+    """The only replica that its address leads to. Empty if none is chosen yet, and None for all."""
     outer_host: str = ""
     """The service's host name outside the cluster, if it has one."""
     has_mysql_port: bool = False
     """The load balancers have the MySQL port."""
+
+    @property
+    def needs_activator(self) -> bool:
+        return self.idle.enabled or self.routing is not Routing.SPREAD
 
     @property
     def is_primary(self) -> bool:

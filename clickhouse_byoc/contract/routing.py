@@ -9,7 +9,8 @@ from typing import Annotated
 from clickhouse_byoc.contract.schemas.fields import PRECISE_TIME, Field, stored
 
 HOLD_TIMEOUT = timedelta(seconds=25)
-"""The ingress holds clients for at most this long, in case the controller stops during a move."""
+"""After this long, clients go on with their old replica if it serves: the controller may have
+stopped during the move."""
 
 
 class Routing(StrEnum):
@@ -56,7 +57,7 @@ class Placement:
         tuple[str, ...],
         Field(
             "IDs of replicas. The hash of a client's address chooses one. The name for migrations"
-            " uses the first.",
+            " and the address inside the cluster use the first.",
             maxItems=100,
         ),
     ] = ()
@@ -64,11 +65,19 @@ class Placement:
     postponed: Annotated[Postponement | None, Field("Why clients have not moved yet.")] = None
     to_disconnect: Annotated[
         tuple[str, ...],
-        Field("Replicas that have yet to close their native connections.", maxItems=100),
+        Field("Replicas that have yet to close their connections.", maxItems=100),
     ] = ()
     slept_at: Annotated[
         datetime | None, Field("Start of the last sleep, unless clients have moved since.")
     ] = None
+
+    @property
+    def moves_cluster_address(self) -> bool:
+        """Checks whether the address inside the cluster is about to lead to one other replica."""
+        move = self.move
+        if move is None or move.routing is Routing.SPREAD:
+            return False
+        return self.routing is Routing.SPREAD or move.slots[:1] != self.slots[:1]
 
     def moves(self, slot: int) -> bool:
         """Checks whether any client of this slot is about to get another replica."""

@@ -11,6 +11,7 @@ from clickhouse_byoc.contract.warehouse_data import DataSize
 from clickhouse_byoc.controller.cluster import Login, Peer
 from clickhouse_byoc.scaling.copying import Contents, Work
 from clickhouse_byoc.scaling.database_catalog import Catalog, Names, QueuedStatements
+from clickhouse_byoc.scaling.placement import Takeover
 from clickhouse_byoc.scaling.replicas import DatabaseChanges, Probe
 from clickhouse_byoc.scaling.seeds import Doubt, Sharing
 from clickhouse_byoc.warehouses.server.inventory import Check
@@ -172,6 +173,18 @@ class Databases(Protocol):
 
     def close_connections(self, login: Login, peer: Peer) -> None:
         """Closes each native connection once its present query has ended."""
+        ...
+
+    def close_all_connections(self, login: Login, peer: Peer) -> None:
+        """Does the same for all protocols of clients."""
+        ...
+
+    def cancel_writes(self, login: Login, peer: Peer, older_than: timedelta) -> None: ...
+
+    def take_over(self, login: Login, peer: Peer, takeover: Takeover, keeper: str) -> Sequence[str]:
+        """Waits briefly until the replica shows all acknowledged writes, and raises if it does not.
+        Returns the tables that may lack rows which are no longer awaited. `keeper` is the address
+        of a member."""
         ...
 
     def running_writes(self, login: Login, peer: Peer) -> Sequence[timedelta]:

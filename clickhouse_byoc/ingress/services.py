@@ -10,6 +10,7 @@ from typing import TypeVar
 import httpx
 
 from clickhouse_byoc.contract.documents import Document
+from clickhouse_byoc.contract.model import Front
 from clickhouse_byoc.contract.names import APP_LABEL, GROUP, SERVICE_LABEL, VERSION
 from clickhouse_byoc.contract.outline import ROUTING_FIELDS
 from clickhouse_byoc.contract.stored_spec import (
@@ -21,7 +22,7 @@ from clickhouse_byoc.ingress.routes import RoutedService, routed_service, runnin
 from clickhouse_byoc.object_cache.informer import Informer, Scope
 from clickhouse_byoc.object_cache.object_store import Change, ObjectStore
 from clickhouse_byoc.warehouses.manifests.parts import SERVER_APP
-from clickhouse_byoc.warehouses.manifests.service import ACTIVATOR_SELECTOR
+from clickhouse_byoc.warehouses.manifests.service import ACTIVATOR_SELECTOR, FRONT
 
 OURS, KUBERNETES = "our Service", "Service"
 HEADLESS = "None"
@@ -35,7 +36,7 @@ class Services:
         self.addresses: dict[str, str] = {}
         """Cluster addresses by name of the Kubernetes Service."""
         self.asleep: dict[str, bool] = {}
-        """Kubernetes Services that lead to the activator."""
+        """Kubernetes Services that lead to the activator, other than for a move of clients."""
         self.replicas: dict[str, Replica] = {}
         own = f"/apis/{GROUP}/{VERSION}/namespaces/{namespace}/services"
         plain = f"/api/v1/namespaces/{namespace}/services"
@@ -101,6 +102,7 @@ class Services:
         gone = change.event == "DELETED" or address in ("", HEADLESS)
         selector = change.document["spec"].get("selector") or {}
         asleep = not gone and selector.get(APP_LABEL) == ACTIVATOR_SELECTOR[APP_LABEL]
+        asleep &= change.document.get("front") != Front.HELD
         moved = change_entry(self.addresses, name, None if gone else address)
         if change_entry(self.asleep, name, asleep or None) or moved:
             self.changed.set()
@@ -142,7 +144,8 @@ def trim_own_service(document: Document) -> Document:
 
 def trim_kubernetes_service(document: Document) -> Document:
     spec = {key: document["spec"].get(key, "") for key in ("clusterIP", "selector")}
-    return {"metadata": kept_metadata(document), "spec": spec}
+    front = (document["metadata"].get("annotations") or {}).get(FRONT)
+    return {"metadata": kept_metadata(document), "spec": spec, "front": front}
 
 
 def trim_server_pod(document: Document) -> Document:

@@ -3,7 +3,7 @@
 import time
 from collections import defaultdict
 from collections.abc import Callable, Iterable
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 
 from clickhouse_byoc.contract.ingress import HOLD, MIGRATIONS
@@ -12,7 +12,8 @@ from clickhouse_byoc.ingress.directory import Replica
 from clickhouse_byoc.ingress.routes import RoutedService
 
 FAILOVER_TIMEOUT = timedelta(seconds=8)
-"""The controller gets this long to begin a move away from a replica that no longer serves."""
+"""The controller gets this long to begin a move away from a replica that no longer serves.
+Then only clients that cannot write go elsewhere: others might not find their rows there."""
 Hold = tuple[str, datetime | None]
 """A client Service, and the start of its move if there is one."""
 
@@ -51,7 +52,10 @@ class SlotTable:
                 self.deadlines_s[hold] = earlier.get(hold, self.computed_s + timeout.seconds)
                 if self.deadlines_s[hold] <= self.computed_s:
                     move = None
-                    slots = [addresses[rid] for rid in with_substitutes(placement.slots, addresses)]
+                    chosen = placement.slots
+                    if service.read_only:
+                        chosen = with_substitutes(chosen, addresses)
+                    slots = slot_addresses(replace(placement, slots=chosen, move=None), addresses)
             rows[f"{name}/{MIGRATIONS}"] = slots[0]
             if {placement.routing, (move or placement).routing} != {Routing.SPREAD}:
                 rows[f"{name}/"] = ",".join(slots)

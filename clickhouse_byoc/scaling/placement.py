@@ -1,11 +1,28 @@
 """Choose the replicas that get a service's clients, and moves that disturb as few as possible."""
 
-from collections.abc import Iterable
-from dataclasses import replace
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, replace
 
 from clickhouse_byoc.contract.routing import Placement, Routing
 from clickhouse_byoc.scaling.replicas import ObservedReplicas, PodPhase, ReplicaSeen, describe_lag
 from clickhouse_byoc.scaling.selection import replicas_to_keep, rids
+
+
+@dataclass(frozen=True, kw_only=True)
+class Takeover:
+    """A replica is to get clients whose earlier replicas cannot be asked what they have."""
+
+    sources: tuple[str, ...]
+    """The replicas that may have had these clients."""
+    own: tuple[str, ...]
+    """All replicas of the service."""
+    overdue: bool = False
+    """The sources have had their time to return."""
+
+    def awaits_part(self, origin: str, holders: Mapping[str, bool]) -> bool:
+        """Checks whether clients wait for a part even when overdue. `holders` says whether each
+        replica that has it is running. On two replicas, it may be an insert with a quorum."""
+        return any(holders.values()) or (len(holders) > 1 and origin in ("", *self.own))
 
 
 def with_slots(
@@ -57,6 +74,15 @@ def targets_of(placement: Placement) -> list[str]:
     """Returns the replicas that may gain clients in the move."""
     assert placement.move is not None
     return sorted({rid for slot, rid in enumerate(placement.move.slots) if placement.moves(slot)})
+
+
+def loses_cluster_address(placement: Placement, rid: str) -> bool:
+    """Checks whether the replica may have connections that no proxy can lead elsewhere, and must
+    not keep them. HTTP is closed only then, because each such connection fails one request."""
+    after = placement.move or placement
+    if after.routing is Routing.SPREAD or rid in after.slots[:1]:
+        return False
+    return rid not in placement.slots or placement.slots.index(rid) == 0
 
 
 def why_not_ready(seen: ObservedReplicas, target: ReplicaSeen, sources: list[ReplicaSeen]) -> str:

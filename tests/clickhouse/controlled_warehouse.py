@@ -10,8 +10,9 @@ from pathlib import Path
 
 from clickhouse_byoc.contract.names import GROUP, REPLICA_LABEL
 from clickhouse_byoc.controller.clickhouse.databases.sql_databases import SqlDatabases
-from clickhouse_byoc.controller.clickhouse.sql_client import HttpSql, Row
+from clickhouse_byoc.controller.clickhouse.sql_client import HttpSql, Row, Sql
 from clickhouse_byoc.controller.cluster import Login
+from clickhouse_byoc.controller.keeper_recovery.keeper_client import keeper_session
 from clickhouse_byoc.local.clickhouse.engine import Engine
 from clickhouse_byoc.scaling.time_limits import Limits
 from tests.clickhouse.processes import OPERATOR_PASSWORD, Server
@@ -85,6 +86,11 @@ class Controlled:
         self.until(lambda: self.stage.is_running("writer"), "it runs")
 
 
+def databases_of(sql: Sql, network: str) -> SqlDatabases:
+    """The members of Keeper on the stage have no real addresses."""
+    return SqlDatabases(sql, AT_ONCE, lambda _: keeper_session(f"{network}.160"))
+
+
 @contextlib.contextmanager
 def controlled_warehouse(engine: Engine, network: str, folder: Path) -> Iterator[Controlled]:
     stage = Stage()
@@ -100,8 +106,6 @@ def controlled_warehouse(engine: Engine, network: str, folder: Path) -> Iterator
     stage.run_until_running("writer")
     with product_warehouse(engine, network, folder, SERVICES) as servers:
         made = Controlled(stage=stage, servers=servers)
-        stage.world = replace(
-            stage.world, databases=SqlDatabases(made, calm=AT_ONCE), limits=LIMITS
-        )
+        stage.world = replace(stage.world, databases=databases_of(made, network), limits=LIMITS)
         made.settle()
         yield made

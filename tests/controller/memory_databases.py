@@ -11,6 +11,7 @@ from clickhouse_byoc.controller.cluster import Login, Peer
 from clickhouse_byoc.controller.databases import ProbeRefusedError, Refusal, ReplicaActivity
 from clickhouse_byoc.scaling.copying import Contents, Work
 from clickhouse_byoc.scaling.database_catalog import Catalog, Names, QueuedStatements
+from clickhouse_byoc.scaling.placement import Takeover
 from clickhouse_byoc.scaling.replicas import DatabaseChanges, Probe
 from clickhouse_byoc.scaling.seeds import Doubt, Sharing
 from clickhouse_byoc.warehouses.server.inventory import Check
@@ -71,6 +72,9 @@ class MemoryDatabases:
     """Seeded replicas whose databases Keeper does not know yet."""
     verified: set[str] = field(default_factory=set)
     disconnected: list[str] = field(default_factory=list)
+    closed_http: list[str] = field(default_factory=list)
+    stranded: list[str] = field(default_factory=list)
+    """Tables with a part that only one replica has, which is down."""
     keeping_connections: set[str] = field(default_factory=set)
     writes: dict[str, list[timedelta]] = field(default_factory=dict)
     behind: set[str] = field(default_factory=set)
@@ -285,6 +289,20 @@ class MemoryDatabases:
         if peer.rid in self.keeping_connections:
             raise SqlError("timed out")
         self.disconnected.append(peer.rid)
+
+    def close_all_connections(self, login: Login, peer: Peer) -> None:
+        self.close_connections(login, peer)
+        self.closed_http.append(peer.rid)
+
+    def cancel_writes(self, login: Login, peer: Peer, older_than: timedelta) -> None:
+        self.answer()
+        self.writes[peer.rid] = [age for age in self.writes.get(peer.rid, ()) if age < older_than]
+
+    def take_over(self, login: Login, peer: Peer, takeover: Takeover, keeper: str) -> Sequence[str]:
+        self.change()
+        if peer.rid in self.behind or (self.stranded and not takeover.overdue):
+            raise SqlError(f"replica {peer.rid} lacks rows")
+        return self.stranded
 
     def running_writes(self, login: Login, peer: Peer) -> Sequence[timedelta]:
         self.answer()

@@ -3,8 +3,9 @@
 import socket
 import ssl
 from concurrent.futures import ThreadPoolExecutor, wait
+from contextlib import suppress
 from dataclasses import replace
-from datetime import UTC, datetime
+from datetime import UTC, datetime, timedelta
 
 import pytest
 
@@ -31,7 +32,7 @@ MOVING = replace(
 
 @pytest.fixture
 def place(proxy, replicas):  # noqa: F811
-    def give(placement: Placement, serving=(A, B)) -> Proxy:
+    def give(placement: Placement, serving=(A, B), *, read_only=False) -> Proxy:
         proxy.updater.services.replicas = {
             rid: Replica(
                 name=f"lake-main-{rid}",
@@ -42,7 +43,8 @@ def place(proxy, replicas):  # noqa: F811
             )
             for rid, each in replicas.items()
         }
-        proxy.give(replace(service("main"), placement=placement), addresses=addresses(replicas))
+        routed = replace(service("main"), placement=placement, read_only=read_only)
+        proxy.give(routed, addresses=addresses(replicas))
         return proxy
 
     return give
@@ -95,7 +97,7 @@ def test_an_idle_client_holds_no_connection_to_a_replica(place, replicas, query)
 
 
 @pytest.mark.parametrize("routing", Routing)
-def test_migrations_use_the_first_slot_and_direct_none(place, routing) -> None:
+def test_migrations_use_the_first_slot_and_direct_the_cluster_address(place, routing) -> None:
     ingress = place(Placement(routing=routing, slots=(B, A)))
     assert {reached(ingress, PORTS[0], each, "main-migrations") for each in CLIENTS} == {B}
     assert {reached(ingress, port, each, "main-direct") for port in PORTS for each in CLIENTS} == {
@@ -117,13 +119,33 @@ def test_clients_wait_for_the_end_of_a_move(place) -> None:
         assert [each.result() for each in held] == [B, B]
 
 
-@pytest.mark.parametrize(
-    ("placement", "serving", "timeout", "expected"),
-    [(MOVING, (A, B), HOLD_TIMEOUT, A), (ON_A, (B,), FAILOVER_TIMEOUT, B)],
-)
-def test_a_hold_ends_without_the_controller(place, placement, serving, timeout, expected) -> None:
-    ingress = place(placement, serving)
+def let_pass(ingress: Proxy, timeout: timedelta) -> None:
     later_s = ingress.updater.slots.computed_s + timeout.seconds
     ingress.updater.slots.seconds = lambda: later_s
     ingress.updater.one_pass()
+
+
+@pytest.mark.parametrize(
+    ("placement", "serving", "read_only", "timeout", "expected"),
+    [(MOVING, (A, B), False, HOLD_TIMEOUT, A), (ON_A, (B,), True, FAILOVER_TIMEOUT, B)],
+)
+def test_a_hold_ends_without_the_controller_where_that_is_safe(
+    place, placement, serving, read_only, timeout, expected
+) -> None:
+    ingress = place(placement, serving, read_only=read_only)
+    let_pass(ingress, timeout)
     assert {reached(ingress, port) for port in PORTS} == {expected}
+
+
+def test_clients_that_can_write_are_refused_rather_than_sent_to_any_replica(place) -> None:
+    def answer(port: int) -> bytes:
+        with ingress.connect(f"main.{DOMAIN}", port) as client, suppress(OSError):
+            client.settimeout(60)
+            client.sendall(b"GET / HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n")
+            return client.recv(12)
+        return b""
+
+    ingress = place(ON_A, (B,))
+    let_pass(ingress, HOLD_TIMEOUT)
+    with ThreadPoolExecutor() as threads:
+        assert list(threads.map(answer, PORTS)) == [b"HTTP/1.1 503", b""]

@@ -18,7 +18,7 @@ from clickhouse_byoc.contract.ingress import MIGRATIONS
 from tests.stack.checkout import Checkout
 from tests.stack.clients import resolved
 from tests.stack.operating import edit_service, rids, service, settle
-from tests.stack.sql import password
+from tests.stack.sql import password, service_address
 from tests.waiting import wait_for
 
 pytestmark = pytest.mark.timeout(1800)
@@ -55,6 +55,7 @@ def working_pools(stack: Checkout, rows: int) -> Iterator[dict[str, Pool]]:
     endpoints = service(stack, NAME)["status"]["endpoints"]
     (host,) = {each["host"] for each in endpoints if each["name"] == "ingress-https"}
     address, secret = resolved(host, stack.instance.kubelet_address), password(stack, NAME)
+    inside = service_address(stack, NAME, NAME)
     authority = str(stack.state_dir / "pki" / "ca.crt")
 
     def https() -> Callable[[str], str]:
@@ -72,14 +73,10 @@ def working_pools(stack: Checkout, rows: int) -> Iterator[dict[str, Pool]]:
 
     def native(suffix: str = "") -> Callable[[str], str]:
         name = host.replace(".", f"{suffix}.", 1)
-        client = clickhouse_driver.Client(
-            address,
-            secure=True,
-            server_hostname=name,
-            ca_certs=authority,
-            password=secret,
-            connect_timeout=30,
-        )
+        return connection(address, secure=True, server_hostname=name, ca_certs=authority)
+
+    def connection(to: str, **tls: object) -> Callable[[str], str]:
+        client = clickhouse_driver.Client(to, password=secret, connect_timeout=30, **tls)
         opened.callback(client.disconnect)
 
         def ask(statement: str) -> str:
@@ -91,11 +88,30 @@ def working_pools(stack: Checkout, rows: int) -> Iterator[dict[str, Pool]]:
 
         return ask
 
-    with ExitStack() as opened, ThreadPoolExecutor(3) as threads:
+    def http_inside() -> Callable[[str], str]:
+        url, login = f"http://{inside}:8123", ("default", secret)
+        http = httpx.Client(base_url=url, auth=login, timeout=120, trust_env=False)
+        opened.enter_context(http)
+
+        def ask(statement: str) -> str:
+            try:
+                answer = http.post("/", content=statement)
+            except (httpx.ReadError, httpx.RemoteProtocolError):  # closed by the old replica
+                answer = http.post("/", content=statement)
+            if answer.status_code == httpx.codes.SERVICE_UNAVAILABLE:  # the same, a moment later
+                answer = http.post("/", content=statement)
+            assert answer.is_success, answer.text
+            return answer.text
+
+        return ask
+
+    with ExitStack() as opened, ThreadPoolExecutor(5) as threads:
         pools = {
             "https": Pool([https() for _ in range(CONNECTIONS)]),
             "native": Pool([native() for _ in range(CONNECTIONS)]),
             "migrations": Pool([native(MIGRATIONS) for _ in range(CONNECTIONS)]),
+            "http_inside": Pool([http_inside() for _ in range(CONNECTIONS)]),
+            "native_inside": Pool([connection(inside) for _ in range(CONNECTIONS)]),
         }
         for table in pools:
             pools["https"].connections[0](
@@ -138,3 +154,5 @@ def test_a_pool_misses_none_of_its_rows_through_a_resize(stack: Checkout) -> Non
     assert {name: pool.missed for name, pool in pools.items() if pool.missed} == {}
     assert all(pool.replicas & before and pool.replicas - before for pool in pools.values())
     assert pools["https"].replicas == pools["native"].replicas
+    assert pools["http_inside"].replicas == pools["migrations"].replicas
+    print({name: (pool.rows, round(pool.slowest_s, 1)) for name, pool in pools.items()})

@@ -2,15 +2,25 @@
 
 from dataclasses import replace
 
-from clickhouse_byoc.contract.service_spec import AllowedNetwork
+from clickhouse_byoc.contract.model import Front
+from clickhouse_byoc.contract.service_spec import AllowedNetwork, Idle
 from clickhouse_byoc.warehouses.manifests.network_policies import allowlist_manifests
 from clickhouse_byoc.warehouses.manifests.service import ACTIVATOR_SELECTOR
 from tests.warehouses.samples import READER
 
 CIDRS = ["10.1.0.0/16", "10.2.0.0/16"]
 LISTED = replace(
-    READER, allowlist=tuple(AllowedNetwork(cidr=each) for each in CIDRS), activator_port=20_010
+    READER,
+    allowlist=tuple(AllowedNetwork(cidr=each) for each in CIDRS),
+    activator_port=20_010,
+    idle=Idle(enabled=True),
 )
+
+
+def test_a_service_that_never_sleeps_opens_the_activator_only_while_clients_are_held() -> None:
+    for front, is_open in ((Front.REPLICAS, False), (Front.HELD, True)):
+        _, held = allowlist_manifests(replace(LISTED, idle=Idle(), front=front), ACTIVATOR_SELECTOR)
+        assert ("ingress" in held["spec"]) == is_open
 
 
 def test_the_listed_networks_reach_the_clients_ports_awake_and_asleep() -> None:

@@ -84,7 +84,7 @@ class ConnectionHandler:
             if target is None or target.state is State.STOPPED:
                 raise RejectedError(Outcome.STOPPED)
             admit(target, arrival.client, vouched=arrival.vouched)
-            if target.state is State.SERVING:
+            if target.state is State.SERVING and not target.is_held:
                 server = await self.dial(target, arrival.kind)
                 if server is not None:
                     self.metrics.hold_seconds.observe(time.monotonic() - begun)

@@ -80,7 +80,7 @@ async def identify(
         admit(target, pending.peer, vouched=vouched)
         shared = entry.kind is PortKind.NATIVE and target.mysql
         kinds = (entry.kind, PortKind.MYSQL) if shared else (entry.kind,)
-        kind = await wait_for_client(pending, kinds)
+        kind = await wait_for_client(pending, kinds, awake=target.awake)
     else:
         target = require_target(directory.by_host(await read_host_name(pending)))
         admit(target, pending.peer, vouched=vouched)
@@ -134,13 +134,18 @@ async def consume_proxy_header(pending: PendingConnection) -> None:
         return
 
 
-async def wait_for_client(pending: PendingConnection, kinds: tuple[PortKind, ...]) -> PortKind:
-    """Returns which of these protocols the client speaks."""
+async def wait_for_client(
+    pending: PendingConnection, kinds: tuple[PortKind, ...], *, awake: bool
+) -> PortKind:
+    """Returns which of these protocols the client speaks. A health check must not wake a service,
+    but reaches one that is awake."""
     while True:
         if pending.data:
             found = {classify_plaintext(kind, pending.data): kind for kind in kinds}
             if TrafficKind.CLIENT in found:
                 return found[TrafficKind.CLIENT]
+            if awake and TrafficKind.PROBE in found:
+                return found[TrafficKind.PROBE]
             if TrafficKind.NOT_ALL_YET not in found:
                 is_probe = TrafficKind.PROBE in found
                 raise RejectedError(Outcome.PROBE if is_probe else Outcome.NONSENSE)

@@ -4,11 +4,13 @@ replicas."""
 import ipaddress
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
+from datetime import UTC, datetime
 from enum import StrEnum
 from typing import Any
 
 from clickhouse_byoc.contract.model import Service
 from clickhouse_byoc.contract.objects import service_from
+from clickhouse_byoc.contract.routing import HOLD_TIMEOUT, Placement, Routing
 from clickhouse_byoc.contract.service_status import ServiceStatus, service_status_of
 from clickhouse_byoc.controller.cluster import Key
 from clickhouse_byoc.warehouses.manifests.service import TLS_PORTS
@@ -35,6 +37,14 @@ class Target:
     allowlist: tuple[Network, ...] = ()
     addresses: tuple[str, ...] = ()
     """Addresses of serving replicas; only of the one that the ingress will use, if it is known."""
+    awake: bool = False
+    """A replica serves, though clients may have to wait for it."""
+    held_until: datetime | None = None
+    """Clients wait for a move, but not longer than those of the ingress."""
+
+    @property
+    def is_held(self) -> bool:
+        return self.held_until is not None and datetime.now(UTC) < self.held_until
 
     def admits(self, address: str) -> bool:
         """An empty list allows everyone whom the network admits."""
@@ -49,10 +59,11 @@ def target_from(document: Mapping[str, Any]) -> Target:
     service = service_from(document)
     status = service_status_of(document)
     serving = [each for each in status.replicas if each.serving and each.phase == "Serving"]
-    first = [
-        each for each in serving if status.placement and each.rid in status.placement.slots[:1]
-    ]
-    addresses = tuple(each.address for each in first or serving if each.address)
+    placement = status.placement or Placement(routing=Routing.SPREAD)
+    first = [each for each in serving if each.rid in placement.slots[:1]]
+    others = serving if placement.routing is Routing.SPREAD else []
+    addresses = tuple(each.address for each in first or others if each.address)
+    move = placement.move if placement.moves_cluster_address else None
     return Target(
         key=Key(service.namespace, service.name),
         state=state_of(service, bool(status.idle.sleep), addresses),
@@ -62,6 +73,8 @@ def target_from(document: Mapping[str, Any]) -> Target:
         mysql=service.mysql,
         allowlist=tuple(ipaddress.ip_network(cidr, strict=False) for cidr in service.allowed_cidrs),
         addresses=addresses,
+        awake=bool(serving) and not status.idle.sleep,
+        held_until=move.since + HOLD_TIMEOUT if move else None,
     )
 
 

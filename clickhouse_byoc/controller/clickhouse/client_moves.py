@@ -14,13 +14,13 @@ from clickhouse_byoc.warehouses.server.statements import (
 )
 
 SYNC_SETTINGS = {"receive_timeout": 3}
-# A translated statement that waits between its steps counts as a long write.
-RUNNING_WRITES = f"""
-WITH endsWith(query, '{WAITING_COMMENT}') AS waits
-SELECT if(waits, 60, elapsed) AS elapsed FROM system.processes
-WHERE is_initial_query AND {NOT_OURS} AND (waits
-    OR query_kind NOT IN ('Select', 'Show', 'Describe', 'Explain', 'Check', 'Backup', 'Optimize'))
-"""  # noqa: S608 - all parts are constants
+WAITS = f"endsWith(query, '{WAITING_COMMENT}')"
+"""A translated statement that waits between its steps counts as a long write."""
+WRITES = f"""is_initial_query AND {NOT_OURS} AND ({WAITS} OR query_kind
+    NOT IN ('Select', 'Show', 'Describe', 'Explain', 'Check', 'Backup', 'Optimize'))"""
+RUNNING_WRITES = f"SELECT if({WAITS}, 60, elapsed) AS elapsed FROM system.processes WHERE {WRITES}"  # noqa: S608 - constants
+REOPEN_ALL = "SYSTEM STOP LISTEN QUERIES ALL PARALLEL WITH SYSTEM START LISTEN QUERIES ALL"
+"""With one thread, they run in this order. No second request could reach the closed port."""
 DATABASES = "SELECT name FROM system.databases WHERE engine = 'Replicated'"
 TABLES = f"SELECT database, table FROM system.replicas WHERE {NOT_SET_ASIDE}"  # noqa: S608 - constant
 TABLES_BEHIND = (
@@ -40,6 +40,17 @@ def close_connections(sql: Sql, login: Login, peer: Peer) -> None:
         sql.rows(login, peer.address, "SYSTEM STOP LISTEN TCP")
     finally:
         sql.rows(login, peer.address, "SYSTEM START LISTEN TCP")
+
+
+def close_all_connections(sql: Sql, login: Login, peer: Peer) -> None:
+    """Works like `close_connections`, but for HTTP, TLS and MySQL too."""
+    sql.rows(login, peer.address, "SELECT 1")  # a silent replica fails sooner here than below
+    sql.run(login, peer.address, REOPEN_ALL, {"max_threads": 1})
+
+
+def cancel_writes(sql: Sql, login: Login, peer: Peer, older_than: timedelta) -> None:
+    old = f"(elapsed >= {older_than.total_seconds()} OR {WAITS})"
+    sql.rows(login, peer.address, f"KILL QUERY WHERE {WRITES} AND {old} SYNC")
 
 
 def running_writes(sql: Sql, login: Login, peer: Peer) -> list[timedelta]:

@@ -122,7 +122,7 @@ class KubernetesCluster(KubeReplicas):
     def neighbours(self, service: Service) -> Sequence[Service]:
         namespace, port = service.namespace, service.activator_port
         if port is None:
-            needs_port = service.idle.enabled
+            needs_port = service.needs_activator
         else:
             holders = self.kube.look_up(SERVICE, namespace, with_activator_port(port))
             needs_port = any(each["metadata"]["name"] != service.name for each in holders)

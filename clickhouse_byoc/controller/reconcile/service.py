@@ -49,6 +49,7 @@ from clickhouse_byoc.scaling.steps import Action, WantedReplicas
 from clickhouse_byoc.scaling.time_limits import Limits
 from clickhouse_byoc.warehouses.admission import Verdict, admit, admit_stop
 from clickhouse_byoc.warehouses.backups.restore_conditions import phase_during_restore, with_restore
+from clickhouse_byoc.warehouses.lifecycle.client_routing import with_placement
 from clickhouse_byoc.warehouses.lifecycle.database_conditions import database_conditions
 from clickhouse_byoc.warehouses.lifecycle.health_conditions import with_health
 from clickhouse_byoc.warehouses.lifecycle.idle_state import (
@@ -154,6 +155,11 @@ def reconcile_service(key: Key, world: World) -> timedelta | None:
         mover = ClientMover(context=context, seen=view.seen.replicas, clock=world.clock)
         asleep = bool(next_idle_state(view.seen, decision, now).sleep)
         placement = mover.advance(reported.status.placement, asleep=asleep)
+        if placement.moves_cluster_address:  # the pause counts from now, so it cannot wait a pass
+            context = replace(
+                context, service=with_placement(context.service, placement, mover.serving)
+            )
+            world.cluster.ensure_service_objects(context.service)
         report(view, decision, placement, reported, world, now)
         withdraw_rejected_stop(view.seen, world.cluster)
         world.journal.step(service, decision.step, decision.op)
@@ -162,7 +168,9 @@ def reconcile_service(key: Key, world: World) -> timedelta | None:
         world.journal.report_failure(service, error)
         raise
     look_again = min(decision.step.look_again, next_stage_in(placement, world.clock()))
-    return NOW if decision.step.acts else look_again
+    before = reported.status.placement or placement
+    has_moved = (before.routing, before.slots) != (placement.routing, placement.slots)
+    return NOW if decision.step.acts or has_moved else look_again
 
 
 def withdraw_rejected_stop(seen: ServiceSeen, cluster: Cluster) -> None:

@@ -6,11 +6,18 @@ from dataclasses import replace
 from clickhouse_byoc.contract.ingress import host_name
 from clickhouse_byoc.contract.model import Deployment, Service, Warehouse
 from clickhouse_byoc.contract.pod_range import includes_all_pods
+from clickhouse_byoc.contract.routing import Placement
 from clickhouse_byoc.contract.service_status import IdleMemory
 from clickhouse_byoc.controller.cluster import Cluster, Peer
-from clickhouse_byoc.scaling.replicas import PodPhase, ReplicaSeen
+from clickhouse_byoc.scaling.placement import gets_clients
+from clickhouse_byoc.scaling.replicas import ReplicaSeen
+from clickhouse_byoc.scaling.selection import rids
 from clickhouse_byoc.scaling.steps import WantedReplicas
-from clickhouse_byoc.warehouses.lifecycle.client_routing import activator_port, front_of
+from clickhouse_byoc.warehouses.lifecycle.client_routing import (
+    activator_port,
+    front_of,
+    with_placement,
+)
 from clickhouse_byoc.warehouses.lifecycle.packed_parts import why_image_is_refused
 from clickhouse_byoc.warehouses.lifecycle.status import (
     Reported,
@@ -52,10 +59,11 @@ def with_client_route(
     replicas: Sequence[ReplicaSeen],
 ) -> Service:
     """Adds where to route its clients now."""
-    anyone_serves = any(r.serving and r.pod is PodPhase.READY for r in replicas)
+    serving = rids(replicas, gets_clients)
     ported = replace(service, activator_port=activator_port(service, neighbours))
-    front = front_of(ported, memory, reported.phase, anyone_serves=anyone_serves)
-    return replace(ported, front=front)
+    front = front_of(ported, memory, reported.phase, anyone_serves=bool(serving))
+    placement = reported.status.placement or Placement(routing=service.routing)
+    return with_placement(replace(ported, front=front), placement, serving)
 
 
 def desired_replicas(

@@ -1,7 +1,8 @@
-"""Route the clients of a service to its replicas, or to the activator while it sleeps."""
+"""Route the clients of a service to its replicas, or to the activator while it sleeps or moves."""
 
 import hashlib
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
+from dataclasses import replace
 
 from clickhouse_byoc.contract.model import Front, Service
 from clickhouse_byoc.contract.ports import (
@@ -9,6 +10,7 @@ from clickhouse_byoc.contract.ports import (
     FIRST_ACTIVATOR_PORT,
     LAST_ACTIVATOR_PORT,
 )
+from clickhouse_byoc.contract.routing import Placement, Routing
 from clickhouse_byoc.contract.service_spec import Desired
 from clickhouse_byoc.contract.service_status import IdleMemory, Phase
 from clickhouse_byoc.warehouses.admission import is_older
@@ -26,6 +28,20 @@ def front_of(
     return Front.REPLICAS
 
 
+def with_placement(service: Service, placement: Placement, serving: Collection[str]) -> Service:
+    """Leads the service's address to the first slot, unless its clients are spread.
+
+    A Kubernetes Service cannot hold clients or agree with the ingress on a hash. So all of them
+    share one replica, and wait in the activator while that changes.
+    """
+    if placement.routing is Routing.SPREAD and not placement.moves_cluster_address:
+        return service
+    first = next(iter(placement.slots), "")
+    waits = placement.moves_cluster_address or (serving and first not in serving)
+    held = waits and service.front is Front.REPLICAS and service.activator_port is not None
+    return replace(service, front=Front.HELD if held else service.front, front_replica=first)
+
+
 def activator_port(service: Service, neighbours: Sequence[Service]) -> int | None:
     """Port of the activator for this service's connections without TLS: its current one, or a free
     one.
@@ -38,7 +54,7 @@ def activator_port(service: Service, neighbours: Sequence[Service]) -> int | Non
         rivals = [other for other in others if other.activator_port == mine]
         if not any(is_older(other, service) for other in rivals):
             return mine
-    if mine is None and not service.idle.enabled:
+    if mine is None and not service.needs_activator:
         return None
     taken = {other.activator_port for other in others}
     ports = range(FIRST_ACTIVATOR_PORT, LAST_ACTIVATOR_PORT, ACTIVATOR_PORTS_PER_SERVICE)

@@ -11,7 +11,9 @@ def routing_conditions(
     service: Service, placement: Placement, idle_replicas: tuple[str, ...]
 ) -> Iterator[Condition]:
     if placement.postponed:
-        message = f"clients stay on their replicas for now: {placement.postponed.message}"
+        waits = placement.move or not placement.slots
+        state = "wait for a replica" if waits else "stay on their replicas for now"
+        message = f"clients {state}: {placement.postponed.message}"
         yield Condition(type="ClientsMoved", holds=False, reason="MovePostponed", message=message)
     if idle_replicas and service.routing is not Routing.SPREAD:
         yield Condition(

@@ -5,7 +5,7 @@ Policies only add access. Without them, only the sources declared by the platfor
 
 import hashlib
 
-from clickhouse_byoc.contract.model import Service
+from clickhouse_byoc.contract.model import Front, Service
 from clickhouse_byoc.contract.names import GROUP
 from clickhouse_byoc.contract.ports import HTTP_PORT, HTTPS_PORT, NATIVE_TLS_PORT, TCP_PORT
 from clickhouse_byoc.warehouses.manifests.parts import (
@@ -35,8 +35,10 @@ def allowlist_manifests(service: Service, activator: dict[str, str]) -> list[Man
 
 def activator_ports(service: Service) -> list[Manifest]:
     """The two ports of a service form one range, because EKS enforces at most 24 entries per
-    network, and the pods of the activator have those of all services that may sleep."""
-    port = service.activator_port
+    network, and the pods of the activator have those of all services that may sleep or
+    whose clients are held."""
+    in_use = service.idle.enabled or service.front is not Front.REPLICAS
+    port = service.activator_port if in_use else None
     return [] if port is None else [tcp(port) | {"endPort": port + 1}, *map(tcp, TLS_PORTS)]
 
 

@@ -3,7 +3,7 @@
 from clickhouse_byoc.contract.ingress import MIGRATIONS
 from clickhouse_byoc.contract.model import Front, Service
 from clickhouse_byoc.contract.mysql import MYSQL_ENDPOINT
-from clickhouse_byoc.contract.names import APP_LABEL, SERVING_LABEL
+from clickhouse_byoc.contract.names import APP_LABEL, GROUP, REPLICA_LABEL, SERVING_LABEL
 from clickhouse_byoc.contract.ports import (
     HTTP_PORT,
     HTTPS_PORT,
@@ -34,6 +34,9 @@ SERVER_SELECTOR = {
 }
 """Network policies select servers by these labels. EKS only applies a policy to a Service if its
 own selector has them, too. Servers of every release carry them."""
+FRONT, FRONT_REPLICA = f"{GROUP}/front", f"{GROUP}/front-replica"
+"""Annotations on the Service for clients. The ingress reads the first. Without the second, a label
+that is no longer wanted in the selector would go unnoticed."""
 ACTIVATOR_OFFSETS = (0, 1)
 """Offsets from the activator's port of a service, for HTTP and for the native protocol."""
 
@@ -74,12 +77,14 @@ def peers(service: Service) -> Manifest:
 def clients(service: Service) -> Manifest:
     """Selects only replicas that the controller admitted, which excludes recreated pods, or the
     activator, where each service has its own ports."""
+    only = {} if service.front_replica is None else {REPLICA_LABEL: service.front_replica or "none"}
+    notes = {FRONT: service.front.value, FRONT_REPLICA: only.get(REPLICA_LABEL, "all")}
     spec: Manifest = {
         "type": "ClusterIP",
-        "selector": SERVER_SELECTOR | service_selector(service) | {SERVING_LABEL: "true"},
+        "selector": SERVER_SELECTOR | service_selector(service) | {SERVING_LABEL: "true"} | only,
         "ports": service_ports(http=HTTP_PORT, tcp=TCP_PORT),
     }
-    if service.front is Front.ACTIVATOR and service.activator_port is not None:
+    if service.front is not Front.REPLICAS and service.activator_port is not None:
         spec |= {
             "selector": ACTIVATOR_SELECTOR,
             "ports": [
@@ -93,15 +98,15 @@ def clients(service: Service) -> Manifest:
         target = native["targetPort"] if spec["selector"] == ACTIVATOR_SELECTOR else MYSQL_PORT
         spec["ports"].append(native | {"name": "mysql", "port": MYSQL_PORT, "targetPort": target})
     if service.tls is not None:
-        asleep = service.front is Front.ACTIVATOR
+        held = service.front is not Front.REPLICAS
         spec["ports"] += [
-            port | ({"targetPort": port["port"]} if asleep else {})
+            port | ({"targetPort": port["port"]} if held else {})
             for port in service_ports(**TLS_PORTS)
         ]
     return {
         "apiVersion": "v1",
         "kind": "Service",
-        "metadata": metadata(service.full_name, service, service_labels(service)),
+        "metadata": metadata(service.full_name, service, service_labels(service), notes),
         "spec": spec,
     }
 

@@ -12,6 +12,10 @@ BLANKS = rf"(?:\s|\xef\xbb\xbf|(?:--|//|#)[^\n]*+\n|{BLOCK_COMMENT})*+"
 SCHEMA_STATEMENT = rf"^{BLANKS}{NEEDS_TRANSLATOR}"
 DECIDED = rf"^{BLANKS}(?:{OWN_ROWS}\W|(?!INSERT|WITH)[(a-z]\w*+\W)"
 """Enough of the body has arrived to recognize the statement."""
+NO_REPLICA = (
+    'return status 503 content-type text/plain string "No replica is known to have your latest'
+    ' rows yet, so the request has not run. Try again.\\n"'
+)
 
 
 def admission(files: IngressFiles, phase: str) -> str:
@@ -55,11 +59,14 @@ def http_rules(files: IngressFiles) -> str:
 
 
 def use_slot(files: IngressFiles, phase: str) -> str:
-    """Sets txn.address, unless the clients of this host name are spread."""
+    """Sets txn.address, unless the clients of this host name are spread. A client that waits in
+    vain is refused, because another replica may lack its rows."""
+    refuse = NO_REPLICA if phase == "http-request" else "reject"
     return f"""\
     {phase} set-var(txn.slots) var(sess.service),concat(/,sess.suffix)
     {phase} set-var(txn.hash) var(sess.origin),crc32(1)
     {phase} lua.use_slot if {{ var(txn.slots),map_str({files.table(Table.SLOTS)}) -m found }}
+    {phase} {refuse} if {{ var(txn.held) -m found }}
 """
 
 

@@ -1,4 +1,5 @@
 -- Sets txn.address to the replica in the client's slot, and waits while that slot is on hold.
+-- txn.held stays set if the wait ends without a replica.
 -- HAProxy has no rule that waits for a table to change. No bytes of the client pass through here.
 
 local slots = Map.new(os.getenv("SLOTS_TABLE"), Map._str)
@@ -15,14 +16,15 @@ end
 core.register_action("use_slot", { "tcp-req", "http-req" }, function(txn)
     for _ = 1, MAX_POLLS do
         local row = slots:lookup(txn:get_var("txn.slots"))
-        if not row then
-            return
-        end
-        local address = address_in(row, txn:get_var("txn.hash"))
+        local address = row and address_in(row, txn:get_var("txn.hash"))
         if address ~= HOLD then
-            txn:set_var("txn.address", address)
+            txn:unset_var("txn.held")
+            if address then
+                txn:set_var("txn.address", address)
+            end
             return
         end
+        txn:set_var("txn.held", true)
         core.msleep(POLL_MS)
     end
 end)

@@ -1,12 +1,16 @@
 """The statements of a move of clients, on genuine servers."""
 
 from concurrent.futures import ThreadPoolExecutor
+from datetime import timedelta
 
 import clickhouse_driver
+import httpx
 import pytest
 
 from clickhouse_byoc.controller.clickhouse.client_moves import (
+    cancel_writes,
     catch_up,
+    close_all_connections,
     close_connections,
     running_writes,
 )
@@ -44,6 +48,38 @@ def test_a_connection_is_closed_after_its_write(servers) -> None:
         close_connections(*OPERATOR, peer(old))
         insert.result()
         assert client.execute("EXISTS TEMPORARY TABLE mine") == [(0,)]
+
+
+def test_an_open_http_connection_runs_no_query_after_its_present_one(servers) -> None:
+    old, _ = servers
+    url, login = f"http://{old.address}:8123", ("default", DEFAULT_PASSWORD)
+    with (
+        httpx.Client(base_url=url, auth=login, trust_env=False, timeout=30) as idle,
+        httpx.Client(base_url=url, auth=login, trust_env=False, timeout=30) as busy,
+        ThreadPoolExecutor() as threads,
+    ):
+        assert idle.post("/", content="SELECT 1").is_success
+        insert = threads.submit(busy.post, "/", content="INSERT INTO t SELECT 5 + sleep(2)")
+        wait_for(lambda: running_writes(*OPERATOR, peer(old)), within_s=10, what="the insert runs")
+        close_all_connections(*OPERATOR, peer(old))
+        with pytest.raises(httpx.HTTPError):
+            idle.post("/", content="INSERT INTO t VALUES (6)").raise_for_status()
+        assert insert.result().is_success
+        assert idle.post("/", content="SELECT id FROM t WHERE id IN (5, 6)").text == "5\n"
+
+
+def test_only_old_writes_are_cancelled(servers) -> None:
+    old, _ = servers
+    endless = "SELECT sleepEachRow(0.1) FROM numbers(600) SETTINGS max_block_size = 1"
+    with ThreadPoolExecutor() as threads:
+        insert = threads.submit(old.query, f"INSERT INTO t {endless}")
+        read = threads.submit(old.query, "SELECT sleep(3)")
+        wait_for(lambda: running_writes(*OPERATOR, peer(old)), within_s=10, what="the insert runs")
+        cancel_writes(*OPERATOR, peer(old), timedelta(minutes=1))
+        assert running_writes(*OPERATOR, peer(old))
+        cancel_writes(*OPERATOR, peer(old), timedelta(0))
+        assert "QUERY_WAS_CANCELLED" in str(insert.exception())
+        assert read.exception() is None
 
 
 @pytest.mark.parametrize(

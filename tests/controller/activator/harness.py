@@ -77,6 +77,7 @@ def document(name: str = "main", *, port: int | None = PORT, **fields: Any) -> d
             "phase": "Idle",
             "idle": {key: value for key, value in idle.items() if value},
             "replicas": replicas,
+            **({"placement": fields["placement"]} if "placement" in fields else {}),
             "endpoints": [
                 {"name": protocol, "host": HOST.replace("main", name), "port": port}
                 for protocol, port in fields.get("endpoints", ENDPOINTS).items()

@@ -8,10 +8,11 @@ import ipaddress
 import random
 import struct
 from dataclasses import replace
-from datetime import timedelta
+from datetime import UTC, datetime, timedelta
 
 import pytest
 
+from clickhouse_byoc.contract.routing import HOLD_TIMEOUT
 from clickhouse_byoc.controller.activator import identification
 from clickhouse_byoc.controller.activator.listening_ports import REPLICA_PORTS, PortKind
 from clickhouse_byoc.controller.activator.proxy_header import SIGNATURE
@@ -152,6 +153,43 @@ def test_it_is_not_woken_by(data: bytes, port: int, outcome: str) -> None:
             assert answer.startswith(b"HTTP/1.1 503 ") if outcome == "probe" else answer == b""
             await until(activator, outcome)
             assert activator.cluster.calls == []
+
+    run(scenario)
+
+
+def moving(ago: timedelta) -> dict:
+    since = (datetime.now(UTC) - ago).isoformat()
+    move = {"routing": "client", "slots": ["r1"], "since": since}
+    return {"routing": "client", "slots": ["r0"], "move": move}
+
+
+@pytest.mark.parametrize("data", [QUERY, b"GET /ping HTTP/1.1\r\n\r\n"])
+@pytest.mark.parametrize("slot", ["moves", "is down", "is not chosen"])
+def test_a_client_of_an_awake_service_waits_for_its_replica(data: bytes, slot: str) -> None:
+    async def scenario() -> None:
+        placement = {
+            "moves": moving(timedelta(0)),
+            "is down": {"routing": "client", "slots": ["gone"]},
+            "is not chosen": {"routing": "client"},
+        }[slot]
+        async with start_activator() as activator:
+            cluster = activator.cluster
+            cluster.show(sleep="", replicas=[cluster.replica], placement=placement)
+            answer = asyncio.create_task(activator.say(data))
+            assert not (await asyncio.wait([answer], timeout=0.3))[0]
+            placed = {"routing": "client", "slots": ["r0"]}
+            cluster.show(sleep="", replicas=[cluster.replica], placement=placed)
+            assert (await answer, cluster.calls) == (data, [])
+
+    run(scenario)
+
+
+def test_a_move_that_the_controller_has_left_holds_no_client() -> None:
+    async def scenario() -> None:
+        async with start_activator() as activator:
+            cluster = activator.cluster
+            cluster.show(sleep="", replicas=[cluster.replica], placement=moving(HOLD_TIMEOUT))
+            assert await activator.say(QUERY) == QUERY
 
     run(scenario)
 

@@ -1,7 +1,7 @@
 """SQL operations on replicas: check their state, join, leave, and verify data before removal."""
 
-from collections.abc import Mapping, Sequence
-from contextlib import suppress
+from collections.abc import Callable, Mapping, Sequence
+from contextlib import AbstractContextManager, suppress
 from datetime import datetime, timedelta
 
 from clickhouse_byoc.common.redaction import redacted
@@ -25,11 +25,14 @@ from clickhouse_byoc.controller.clickhouse.log_pointers import LogPointers
 from clickhouse_byoc.controller.clickhouse.replica_inventory import ReplicaInventory
 from clickhouse_byoc.controller.clickhouse.sql_client import RejectedError, Row, Sql, SqlError
 from clickhouse_byoc.controller.clickhouse.system_log_copying import LogCopier
+from clickhouse_byoc.controller.clickhouse.takeover import Successor
 from clickhouse_byoc.controller.cluster import Login, Peer
 from clickhouse_byoc.controller.databases import ProbeRefusedError, Refusal, ReplicaActivity
+from clickhouse_byoc.controller.keeper_recovery.keeper_client import KeeperSession, keeper_session
 from clickhouse_byoc.controller.seeding.checks import SeedChecks
 from clickhouse_byoc.scaling.copying import Contents, Work
 from clickhouse_byoc.scaling.database_catalog import IN_TRANSIT, Catalog, Names, QueuedStatements
+from clickhouse_byoc.scaling.placement import Takeover
 from clickhouse_byoc.scaling.replicas import DatabaseChanges, Probe
 from clickhouse_byoc.scaling.seeds import Doubt, Sharing
 from clickhouse_byoc.warehouses.server import copy_statements, statements, warm_up
@@ -49,7 +52,13 @@ QUIET_PERIOD = timedelta(seconds=5)
 
 
 class SqlDatabases:
-    def __init__(self, sql: Sql, calm: timedelta = QUIET_PERIOD) -> None:
+    def __init__(
+        self,
+        sql: Sql,
+        calm: timedelta = QUIET_PERIOD,
+        open_keeper: Callable[[str], AbstractContextManager[KeeperSession]] = keeper_session,
+    ) -> None:
+        self.open_keeper = open_keeper
         self.sql = sql
         self.calm = calm
         self.carrier = LogCopier(sql=sql)
@@ -318,6 +327,21 @@ class SqlDatabases:
 
     def close_connections(self, login: Login, peer: Peer) -> None:
         client_moves.close_connections(self.sql, login, peer)
+
+    def close_all_connections(self, login: Login, peer: Peer) -> None:
+        client_moves.close_all_connections(self.sql, login, peer)
+
+    def cancel_writes(self, login: Login, peer: Peer, older_than: timedelta) -> None:
+        client_moves.cancel_writes(self.sql, login, peer, older_than)
+
+    def take_over(self, login: Login, peer: Peer, takeover: Takeover, keeper: str) -> Sequence[str]:
+        return Successor(
+            sql=self.sql,
+            login=login,
+            peer=peer,
+            takeover=takeover,
+            open_keeper=lambda: self.open_keeper(keeper),
+        ).catch_up()
 
     def running_writes(self, login: Login, peer: Peer) -> Sequence[timedelta]:
         return client_moves.running_writes(self.sql, login, peer)

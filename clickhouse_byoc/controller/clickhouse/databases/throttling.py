@@ -16,6 +16,7 @@ from clickhouse_byoc.controller.cluster import Login, Peer
 from clickhouse_byoc.controller.databases import Databases, Refusal, ReplicaActivity
 from clickhouse_byoc.scaling.copying import Contents, Work
 from clickhouse_byoc.scaling.database_catalog import Catalog, Names, QueuedStatements
+from clickhouse_byoc.scaling.placement import Takeover
 from clickhouse_byoc.scaling.replicas import DatabaseChanges, Probe
 from clickhouse_byoc.scaling.seeds import Doubt, Sharing
 from clickhouse_byoc.warehouses.server.faults import UNCHECKED, error_name
@@ -213,6 +214,15 @@ class ThrottledDatabases:
 
     def close_connections(self, login: Login, peer: Peer) -> None:
         self.inner.close_connections(login, peer)
+
+    def close_all_connections(self, login: Login, peer: Peer) -> None:
+        self.inner.close_all_connections(login, peer)
+
+    def cancel_writes(self, login: Login, peer: Peer, older_than: timedelta) -> None:
+        self.inner.cancel_writes(login, peer, older_than)
+
+    def take_over(self, login: Login, peer: Peer, takeover: Takeover, keeper: str) -> Sequence[str]:
+        return self.inner.take_over(login, peer, takeover, keeper)
 
     def running_writes(self, login: Login, peer: Peer) -> Sequence[timedelta]:
         return self.inner.running_writes(login, peer)

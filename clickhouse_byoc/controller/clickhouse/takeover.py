@@ -1,0 +1,136 @@
+"""SQL that gives a replica all that was acknowledged to the clients of replicas that are down.
+
+Those cannot be asked, but Keeper has their replication log, their parts and their mutations.
+"""
+
+from collections.abc import Callable
+from contextlib import AbstractContextManager, suppress
+from dataclasses import dataclass
+
+from clickhouse_byoc.controller.clickhouse.client_moves import (
+    DATABASES,
+    SYNC_SETTINGS,
+    TABLES,
+)
+from clickhouse_byoc.controller.clickhouse.sql_client import RejectedError, Row, Sql, SqlError
+from clickhouse_byoc.controller.cluster import Login, Peer
+from clickhouse_byoc.controller.keeper_recovery.keeper_client import KeeperSession
+from clickhouse_byoc.scaling.placement import Takeover
+from clickhouse_byoc.warehouses.server.parts import uncovered_parts
+from clickhouse_byoc.warehouses.server.statements import (
+    NOT_SET_ASIDE,
+    identifier,
+    literal,
+    sync_database,
+)
+
+UNREAD_LOGS = f"""
+SELECT database, table, is_readonly AND NOT is_session_expired AS is_broken FROM system.replicas
+WHERE {NOT_SET_ASIDE}
+    AND (log_pointer <= log_max_index OR is_readonly OR zookeeper_exception != '')
+"""  # noqa: S608 - all names are constants
+QUEUE = f"""
+SELECT database, table, node_name, source_replica, new_part_name,
+    type IN ('GET_PART', 'ATTACH_PART') AS is_part
+FROM system.replication_queue WHERE {NOT_SET_ASIDE}
+    AND (is_part OR type IN ('DROP_RANGE', 'DROP_PART', 'REPLACE_RANGE'))
+"""  # noqa: S608 - all names are constants
+UNAPPLIED_MUTATIONS = f"""
+SELECT DISTINCT database, table, mutation_id, latest_fail_reason != '' AS fails
+FROM system.mutations ARRAY JOIN parts_to_do_names AS part
+WHERE NOT is_done AND (database, table) IN ({TABLES})
+    AND (database, table, part) IN (SELECT database, table, name FROM system.parts WHERE active)
+"""  # noqa: S608 - all names are constants
+"""A mutation that only waits for a missing part has changed all rows that a query can see."""
+
+Table = tuple[str, str]
+
+
+@dataclass(frozen=True, kw_only=True)
+class Successor:
+    sql: Sql
+    login: Login
+    peer: Peer
+    takeover: Takeover
+    open_keeper: Callable[[], AbstractContextManager[KeeperSession]]
+
+    def catch_up(self) -> list[str]:
+        """Raises if the replica lacks something that clients have to wait for. Returns the tables
+        that may lack rows which are no longer awaited."""
+        for row in self.rows(DATABASES):
+            self.sql.run(self.login, self.peer.address, sync_database(row["name"]), SYNC_SETTINGS)
+        incomplete = set()
+        for row in self.rows(UNREAD_LOGS):
+            if row["is_broken"] and self.takeover.overdue:  # it must not block all other tables
+                incomplete.add(table_of(row))
+            else:
+                self.sync(table_of(row), "PULL")
+        if queue := self.rows(QUEUE):
+            with self.open_keeper() as keeper:
+                for table in sorted({table_of(row) for row in queue} - incomplete):
+                    if not self.fetch(keeper, table, [r for r in queue if table_of(r) == table]):
+                        incomplete.add(table)
+        if mutations := self.rows(UNAPPLIED_MUTATIONS):
+            with self.open_keeper() as keeper:
+                for row in mutations:
+                    self.check_mutation(keeper, row)
+        return [".".join(table) for table in sorted(incomplete)]
+
+    def fetch(self, keeper: KeeperSession, table: Table, entries: list[Row]) -> bool:
+        """Returns False if it leaves out a part that may have been acknowledged."""
+        path, replicas = self.place_in_keeper(table)
+        short_of_quorum = keeper.children(f"{path}/quorum/parallel")
+        acknowledged = [row for row in entries if row["new_part_name"] not in short_of_quorum]
+        awaited = acknowledged
+        if self.takeover.overdue:
+            parts = {rid: keeper.children(f"{path}/replicas/{rid}/parts") for rid in replicas}
+
+            def is_awaited(entry: Row) -> bool:
+                holders = {
+                    rid: is_running
+                    for rid, is_running in replicas.items()
+                    if not uncovered_parts([entry["new_part_name"]], parts[rid])
+                }
+                return self.takeover.awaits_part(entry["source_replica"], holders)
+
+            awaited = [row for row in acknowledged if not row["is_part"] or is_awaited(row)]
+        if awaited:
+            with suppress(RejectedError):  # it waits for all entries, so the queue decides
+                self.sync(table, "LIGHTWEIGHT")
+            left = {row["node_name"] for row in self.rows(QUEUE) if table_of(row) == table}
+            if any(row["node_name"] in left for row in awaited):
+                raise SqlError(f"replica {self.peer.rid} lacks rows of {'.'.join(table)}")
+        return len(awaited) == len(acknowledged)
+
+    def check_mutation(self, keeper: KeeperSession, mutation: Row) -> None:
+        """Raises if a source may have finished it. That is unknown for one that was removed."""
+        table = table_of(mutation)
+        path, _ = self.place_in_keeper(table)
+        pointers = [f"{path}/replicas/{rid}/mutation_pointer" for rid in self.takeover.sources]
+        if any(
+            last.data.decode() >= mutation["mutation_id"] if last else not mutation["fails"]
+            for last in keeper.get_all(pointers)
+        ):
+            name = ".".join(table)
+            raise SqlError(f"replica {self.peer.rid} has not finished a mutation of {name}")
+
+    def place_in_keeper(self, table: Table) -> tuple[str, dict[str, bool]]:
+        """Returns the table's path, and whether each of its replicas is running."""
+        rows = self.rows(
+            "SELECT zookeeper_path, replica_is_active FROM system.replicas"  # noqa: S608 - quoted
+            f" WHERE database = {literal(table[0])} AND table = {literal(table[1])}"
+        )
+        if not (rows and rows[0]["replica_is_active"]):
+            raise SqlError(f"replica {self.peer.rid} cannot read {'.'.join(table)} in Keeper")
+        return rows[0]["zookeeper_path"], rows[0]["replica_is_active"]
+
+    def sync(self, table: Table, mode: str) -> None:
+        statement = f"SYSTEM SYNC REPLICA {'.'.join(map(identifier, table))} {mode}"
+        self.sql.run(self.login, self.peer.address, statement, {"receive_timeout": 1})
+
+    def rows(self, query: str) -> list[Row]:
+        return self.sql.rows(self.login, self.peer.address, query)
+
+
+def table_of(row: Row) -> Table:
+    return row["database"], row["table"]
