@@ -288,6 +288,15 @@ def test_rows_may_be_larger_than_other_bodies(
     assert sum(map(len, upstream.seen[2:])) == len(rows)
 
 
+def test_a_token_turns_on_deduplication(
+    api: Api, service: httpx.Client, upstream: Upstream
+) -> None:
+    admit(api, "sql_console_admin")
+    for settings, expected in (("SETTINGS insert_deduplication_token = 'a'", ["1"]), ("", None)):
+        service.post("/run", params={"sql": f"INSERT INTO t {settings} FORMAT CSV"}, content=b"1")
+        assert upstream.parameters.get("async_insert_deduplicate") == expected
+
+
 def test_rows_arrive_before_the_query_ends(
     api: Api, service: httpx.Client, upstream: Upstream
 ) -> None:

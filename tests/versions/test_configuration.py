@@ -16,6 +16,7 @@ from clickhouse_byoc.contract.packed_parts import FIRST_RELEASE
 from clickhouse_byoc.contract.query_settings import QUERY_SETTINGS
 from clickhouse_byoc.contract.version_range import release_of_version
 from clickhouse_byoc.contract.warehouse_spec import Encryption
+from clickhouse_byoc.sql.deduplication import DEDUPLICATING, TOKEN
 from clickhouse_byoc.warehouses.backups.storage import backup_place
 from clickhouse_byoc.warehouses.server.storage_profiles import uses_bucket
 from clickhouse_byoc.warehouses.server.write_check import STATE, write_statement
@@ -103,3 +104,24 @@ def test_a_backup_bucket_with_its_own_login_is_accepted(release, login, store, t
     with started(release, tmp_path, proxied, warehouse) as engine:
         disks = engine.query("SELECT name FROM system.disks").split()
     assert backup_place(store.deployment, warehouse).disk in disks
+
+
+@pytest.mark.parametrize("release", RELEASES)
+def test_only_an_insert_that_asks_for_it_is_deduplicated(release, store, tmp_path) -> None:
+    """Without Keeper, an unreplicated table with a window stands in for a replicated one."""
+    added = ", ".join(f"{name} = {value}" for name, value in DEDUPLICATING.items())
+    rows_by_settings = {
+        "async_insert = 0": "2",
+        f"async_insert = 0, {TOKEN} = 'a', {added}": "1",
+        f"async_insert = 0, {TOKEN} = 'a', deduplicate_insert = 'enable'": "1",
+    }
+    with started(release, tmp_path, store, IN_BUCKET, MAIN) as engine:
+        for settings, rows in rows_by_settings.items():
+            for source in ("VALUES (1)", "SELECT number FROM numbers(1)"):
+                engine.query(
+                    "CREATE OR REPLACE TABLE t (n UInt8) ENGINE = MergeTree ORDER BY n"
+                    " SETTINGS non_replicated_deduplication_window = 9"
+                )
+                for _ in range(2):
+                    engine.query(f"INSERT INTO t SETTINGS {settings} {source}")
+                assert engine.query("SELECT count() FROM t") == rows, (settings, source)

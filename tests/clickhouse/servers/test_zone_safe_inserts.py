@@ -29,9 +29,11 @@ def test_an_insert_needs_a_second_replica_and_none_that_sleeps(
             a.query(f"INSERT INTO t FORMAT CSV {asynchronous}", async_insert=asynchronous)
             assert b.query("SELECT count() FROM t") == str(asynchronous + 1)
         b.query("SYSTEM STOP FETCHES t")
+        retry_safe = {"insert_deduplication_token": "7", "deduplicate_insert": "enable"}
         for _ in ("the insert", "its repetition, which is deduplicated"):
             with pytest.raises(QueryError, match="UNKNOWN_STATUS_OF_INSERT"):
-                a.query("INSERT INTO t VALUES (7)", insert_quorum_timeout=500)
+                a.query("INSERT INTO t VALUES (7)", insert_quorum_timeout=500, **retry_safe)
+        assert a.query("SELECT count() FROM t WHERE id = 7") == "1"
         b.stop()
         with pytest.raises(QueryError, match="TOO_FEW_LIVE_REPLICAS"):
             a.query("INSERT INTO t VALUES (8)")
