@@ -31,7 +31,7 @@ from clickhouse_byoc.scaling.database_catalog import Names
 from clickhouse_byoc.scaling.replicas import Probe
 from clickhouse_byoc.scaling.time_limits import Limits
 from clickhouse_byoc.telemetry.program import cloud_of_pod
-from clickhouse_byoc.warehouses.loss.statements import SIGNS
+from clickhouse_byoc.warehouses.loss.statements import PULSE, SIGNS
 from clickhouse_byoc.warehouses.server.write_check import STATE, WRITE_SETTINGS
 from tests.controller.memory_databases import MemoryDatabases
 
@@ -75,7 +75,9 @@ class FakeSql:
     def rows(self, login: Login, address: str, statement: str) -> list[Row]:
         time.sleep(self.query_s)
         if statement == SIGNS:
-            return [{"given_up": 0, "broken": 0}]
+            return [{"given_up": 0, "broken": 0, "checking": 0, "blocked": 0}]
+        if statement == PULSE:
+            return [{"uptime_s": 3600, "failures": 0, "tables": 0}]
         return [{"free_bytes": 2**40, "without_keeper": 0}] if statement == STATE else []
 
     def run(

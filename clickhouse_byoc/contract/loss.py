@@ -40,9 +40,9 @@ class TableLoss:
         tuple[LostPart, ...], Field("Those of them whose names are known.", items="One part.")
     ] = ()
     awaited: Annotated[
-        tuple[str, ...], Field("Some broken parts that no running replica has.")
+        tuple[str, ...], Field("Parts that a replica has set aside, and still lacks.")
     ] = ()
-    """ClickHouse gives them up if no other replica has them."""
+    accepted: Annotated[int, Field("Number of these whose loss is acknowledged in advance.")] = 0
     acknowledged: Annotated[tuple[str, ...], Field("Parts of the last acknowledgement.")] = ()
     """The servers' logs still name them."""
     dropped: Annotated[bool, Field("Whether every running replica has lost the table.")] = False
@@ -55,6 +55,11 @@ class TableLoss:
             or bool(self.awaited)
             or self.lost > sum(part.restored for part in self.parts)
         )
+
+    @property
+    def is_released(self) -> bool:
+        """A user has allowed ClickHouse to give up all awaited parts."""
+        return bool(self.accepted and self.awaited) and set(self.awaited) <= set(self.acknowledged)
 
 
 @stored(omit_default=True)
@@ -80,9 +85,10 @@ class Loss:
     def id(self) -> str:
         """The ID is empty if there is nothing to acknowledge."""
         counts = sorted((table.uuid, table.lost) for table in self.tables if table.lost)
+        awaited = sorted((t.uuid, t.awaited) for t in self.open_tables if not t.is_released)
         since, acknowledged = map(format_optional_timestamp, (self.since, self.acknowledged_at))
-        text = f"{since} {acknowledged} {counts}"
-        return hashlib.sha256(text.encode()).hexdigest()[:12] if counts else ""
+        text = f"{since} {acknowledged} {counts} {awaited}"
+        return hashlib.sha256(text.encode()).hexdigest()[:12] if counts or awaited else ""
 
 
 def loss_from(status: ReadOnlyDocument) -> Loss:

@@ -40,7 +40,7 @@ from clickhouse_byoc.controller.clickhouse.sql_client import HttpSql, Sql
 from clickhouse_byoc.controller.cloud_upkeep import keep_up
 from clickhouse_byoc.controller.collection.metrics import StorageMetrics
 from clickhouse_byoc.controller.collection.passes import Passes, collect_forever
-from clickhouse_byoc.controller.health import certificates, late_mutations
+from clickhouse_byoc.controller.health import certificates, late_mutations, loss_survey, part_watch
 from clickhouse_byoc.controller.health.exemptions import Exemptions
 from clickhouse_byoc.controller.health.loss_survey import SURVEY_TIMEOUT, LossSurvey
 from clickhouse_byoc.controller.health.rounds import check_forever
@@ -97,7 +97,8 @@ class Controller:
     write_checks: WriteChecks
     exemptions: Exemptions
     expiries: certificates.ServiceCertificates
-    loss_survey: LossSurvey
+    losses: LossSurvey
+    parts: part_watch.PartWatch
     mutations: late_mutations.LateMutations
     passes: Passes
     backup_search: BackupSearch
@@ -146,7 +147,12 @@ class Controller:
                 asyncio.create_task(search_forever(self.backup_search, self.operator.may_act)),
                 asyncio.create_task(check_forever(self.write_checks.due, self.operator.may_act)),
                 asyncio.create_task(check_forever(self.exemptions.due, self.operator.may_act)),
-                asyncio.create_task(check_forever(self.loss_survey.due, self.operator.may_act)),
+                asyncio.create_task(
+                    check_forever(self.losses.due, self.operator.may_act, loss_survey.EVERY)
+                ),
+                asyncio.create_task(
+                    check_forever(self.parts.due, self.operator.may_act, part_watch.EVERY)
+                ),
                 asyncio.create_task(
                     check_forever(self.mutations.due, self.operator.may_act, late_mutations.EVERY)
                 ),
@@ -240,6 +246,7 @@ def build_controller(
     quick_sql = replace(sql, statement_timeout=WRITE_TIMEOUT) if isinstance(sql, HttpSql) else sql
     patient_sql = replace(sql, query_timeout=SURVEY_TIMEOUT) if isinstance(sql, HttpSql) else sql
     expiries = certificates.ServiceCertificates(kube=kube, cluster=cluster, namespace=namespace)
+    losses = LossSurvey(kube=kube, cluster=cluster, sql=patient_sql, namespace=namespace, clock=now)
     registry.register(expiries)
     registry.register(WatchMetrics(kube))
     registry.register(query_durations)
@@ -268,9 +275,8 @@ def build_controller(
         ),
         exemptions=Exemptions(cluster=cluster, sql=sql, namespace=namespace),
         expiries=expiries,
-        loss_survey=LossSurvey(
-            kube=kube, cluster=cluster, sql=patient_sql, namespace=namespace, clock=now
-        ),
+        losses=losses,
+        parts=part_watch.PartWatch(survey=losses, sql=sql, clock=now),
         mutations=late_mutations.LateMutations(
             cluster=cluster, sql=sql, namespace=namespace, clock=now
         ),

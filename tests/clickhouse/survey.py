@@ -6,6 +6,7 @@ from clickhouse_byoc.controller.clickhouse.databases.comparing import tables_in_
 from clickhouse_byoc.controller.cluster import Key
 from clickhouse_byoc.controller.health.loss_survey import LossSurvey
 from clickhouse_byoc.controller.health.table_checks import TableChecks
+from clickhouse_byoc.controller.keeper_recovery.keeper_client import keeper_session
 from clickhouse_byoc.warehouses.loss.consequences import missing_from_backups
 from tests.clickhouse.controlled_warehouse import Controlled
 from tests.warehouses.samples import LAKE
@@ -20,7 +21,12 @@ class Checks:
         self.tables = TableChecks(
             **shared, read_keeper=lambda _, path: tables_in_keeper(keeper, path)
         )
-        self.survey = LossSurvey(**shared, kube=lake.stage.kube, namespace="clickhouse")
+        self.survey = LossSurvey(
+            **shared,
+            kube=lake.stage.kube,
+            namespace="clickhouse",
+            open_keeper=lambda _: keeper_session(keeper),
+        )
         self.survey.table_checks[LAKE.name] = self.tables
 
     def after(self, minutes: float) -> list[str]:

@@ -2,15 +2,18 @@
 
 import re
 from collections.abc import Mapping
+from contextlib import nullcontext
 from dataclasses import dataclass, field
 from datetime import timedelta
 
 import pytest
+from kazoo.security import Permissions
 
 from clickhouse_byoc.contract.loss import ACKNOWLEDGE_LOSS, RESTORE_PARTS, Loss, loss_from
 from clickhouse_byoc.controller.clickhouse.sql_client import RejectedError, Row, SqlError
 from clickhouse_byoc.controller.cluster import Login
 from clickhouse_byoc.controller.health.loss_survey import INTERVAL, LossSurvey
+from clickhouse_byoc.controller.health.part_watch import PartWatch
 from clickhouse_byoc.controller.kubernetes.client import WAREHOUSE
 from clickhouse_byoc.warehouses.loss import statements
 from clickhouse_byoc.warehouses.loss.record import acknowledged, with_dropped
@@ -28,6 +31,22 @@ A, B = "r00000", "r00001"
 PART = "202601_0_0_0"
 
 
+@dataclass
+class FakeKeeper:
+    """It has permissions, and an empty journal."""
+
+    permissions: dict[str, int] = field(default_factory=dict)
+
+    def permit(self, permissions: Mapping[str, int]) -> None:
+        self.permissions |= permissions
+
+    def children(self, path: str) -> list[str]:
+        return []
+
+    def get_all(self, paths: list[str]) -> list[None]:
+        return [None] * len(paths)
+
+
 @dataclass(kw_only=True)
 class Lake:
     """A warehouse whose replicas have one table, and answer like ClickHouse."""
@@ -42,6 +61,13 @@ class Lake:
     silent: set[str] = field(default_factory=set)
     attached: list[tuple[str, str]] = field(default_factory=list)
     asked: list[str] = field(default_factory=list)
+    checking: int = 0
+    is_blocked: bool = False
+    keeper: FakeKeeper = field(default_factory=FakeKeeper)
+
+    @property
+    def may_give_up(self) -> bool:
+        return bool(self.keeper.permissions["/t/lost_part_count"] & Permissions.WRITE)
 
     def rid(self, address: str) -> str:
         replicas = self.stage.status("main")["replicas"]
@@ -53,12 +79,19 @@ class Lake:
     def rows(self, login: Login, address: str, statement: str) -> list[Row]:
         self.asked.append(statement)
         broken = self.broken.get(self.rid(address), [])
+        table = {"database": "shop", "table": "sales", "id": "u", "path": "/t"}
         counts = {"lost": self.counter or 0, "known": self.counter is not None}
+        signs = {"checking": self.checking, "blocked": self.is_blocked}
         answers: dict[str, list[Row]] = {
-            statements.SIGNS: [{"given_up": len(self.logged), "broken": len(broken)}],
-            statements.COUNTS: [{"database": "shop", "table": "sales", "id": "u"} | counts],
+            statements.SIGNS: [{"given_up": len(self.logged), "broken": len(broken)} | signs],
+            statements.COUNTS: [table | counts | signs],
+            statements.PULSE: [{"uptime_s": 99, "failures": len(broken), "tables": 1}],
+            statements.PATHS: [table],
+            statements.BLOCKED: [table] * self.is_blocked,
+            statements.VIEWS: [],
+            statements.PARTS_BESIDE_WANTED: [],
             statements.BROKEN_PARTS: [{"id": "u", "name": f"broken_{each}"} for each in broken],
-            statements.AWAITED_PARTS: [{"id": "u", "name": each} for each in self.awaited],
+            statements.WANTED_PARTS: [{"id": "u", "name": each} for each in self.awaited],
             statements.EMPTY_PARTS: [],
             STOPPED: [],
             DRAFTS: [],
@@ -74,6 +107,9 @@ class Lake:
         statement: str,
         settings: Mapping[str, str | int] | None = None,
     ) -> None:
+        if "ROW POLICY" in statement:
+            self.is_blocked = statement.startswith("CREATE")
+            return
         rid, [part] = self.rid(address), re.findall("ATTACH PART '(.*?)'", statement)
         if isinstance(error := self.errors.get(rid), RejectedError):
             raise error
@@ -88,12 +124,19 @@ class Lake:
         for rid in on:
             self.broken.setdefault(rid, []).extend(parts)
 
+    def new_survey(self) -> LossSurvey:
+        return LossSurvey(
+            kube=self.stage.kube,
+            cluster=self.stage.world.cluster,
+            sql=self,
+            namespace="clickhouse",
+            clock=self.stage.world.clock,
+            open_keeper=lambda _: nullcontext(self.keeper),
+        )
+
     def survey(self, rounds: int = 1) -> Loss:
         """By a new controller."""
-        kube, world = self.stage.kube, self.stage.world
-        survey = LossSurvey(
-            kube=kube, cluster=world.cluster, sql=self, namespace="clickhouse", clock=world.clock
-        )
+        kube, survey = self.stage.kube, self.new_survey()
         for _ in range(rounds):
             kube.now += INTERVAL
             survey.due()["lake"]()
@@ -137,11 +180,11 @@ def test_a_loss_outlasts_the_replicas_until_it_is_acknowledged(lake: Lake) -> No
     assert lake.condition().startswith(
         "PartsLost: Table shop.sales lost 1 part in partition ID 2026"
     )
-    assert "tables_with_loss" in gauges(lake.stage, "lake")
+    assert "tables_with_loss" in gauges(lake.stage, "lake") and lake.is_blocked
     lake.counter = 1
     lake.request(ACKNOWLEDGE_LOSS, seen.id)
     assert not lake.survey().open_tables and not lake.condition()
-    assert "tables_with_loss" not in gauges(lake.stage, "lake")
+    assert "tables_with_loss" not in gauges(lake.stage, "lake") and not lake.is_blocked
 
 
 def test_an_acknowledgement_covers_only_what_the_user_has_seen(lake: Lake) -> None:
@@ -167,9 +210,46 @@ def test_a_part_that_only_a_resting_replica_has_is_reported_until_it_is_fetched(
     lake.broken, lake.awaited = {A: [PART]}, [PART, "202602_0_0_0"]
     assert lake.request(RESTORE_PARTS, "1").holders == (A,)
     assert lake.condition().startswith("PartsUnavailable") and not lake.attached
-    assert "MODIFY SETTING always_fetch_merged_part = 0" in lake.condition()
+    assert lake.is_blocked and not lake.may_give_up
     lake.awaited = []
-    assert not lake.survey().open_tables
+    assert not lake.survey().open_tables and not lake.is_blocked
+
+
+def test_a_table_stays_blocked_while_a_replica_with_clients_does_not_answer(lake: Lake) -> None:
+    lake.broken, lake.awaited = {A: [PART]}, [PART]
+    lake.survey()
+    lake.awaited, lake.silent = [], {A}
+    lake.survey()
+    assert lake.is_blocked
+
+
+def test_a_part_is_given_up_only_after_an_acknowledgement_or_without_any_copy(lake: Lake) -> None:
+    lake.broken, lake.awaited, lake.checking = {A: [PART]}, [PART], 1
+    lake.request(ACKNOWLEDGE_LOSS, lake.survey().id)
+    assert lake.may_give_up and lake.is_blocked
+    assert "MODIFY SETTING always_fetch_merged_part = 0" in lake.condition()
+    lake.broken, lake.awaited = {}, []
+    lake.survey()
+    assert not lake.may_give_up
+    lake.survey(rounds=2)
+    assert lake.may_give_up
+
+
+def test_the_watch_protects_a_new_table_and_blocks_it_without_the_survey(lake: Lake) -> None:
+    def watch_once() -> None:
+        lake.stage.kube.now += timedelta(seconds=11)
+        for check in watch.due().values():
+            check()
+
+    watch = PartWatch(survey=lake.new_survey(), sql=lake, clock=lake.stage.world.clock)
+    watch_once()
+    assert not lake.may_give_up and not lake.is_blocked
+    lake.asked.clear()
+    watch_once()
+    assert lake.asked == [statements.PULSE] * 2
+    lake.broken, lake.awaited = {B: [PART]}, [PART]
+    watch_once()
+    assert lake.is_blocked and not lake.keeper.permissions["/t/mutations"] & Permissions.CREATE
 
 
 def test_backups_say_so_and_the_last_complete_one_stays(lake: Lake) -> None:
@@ -200,7 +280,7 @@ def test_a_resize_keeps_the_replicas_with_broken_parts(lake: Lake) -> None:
     for _ in range(30):
         stage.one_round()
     assert {A, B} & {each["rid"] for each in stage.status("main")["replicas"]} == {A}
-    assert "`byoc warehouse restore-parts lake`" in str(stage.status("main")["conditions"])
+    assert "has broken parts of tables that lack rows" in str(stage.status("main")["conditions"])
     lake.request(RESTORE_PARTS, "1")
     assert lake.attached == [(A, PART)] and not lake.survey().holders
     stage.run_until_running("main")

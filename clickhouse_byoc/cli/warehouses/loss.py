@@ -42,7 +42,7 @@ def restore_parts(
             " the rows again or restore a backup, then run `byoc warehouse acknowledge-loss"
             f" {name}`.",
         )
-    if loss.id:
+    if any(table.lost for table in loss.tables):
         say(f"Check the rows. `byoc warehouse acknowledge-loss {name}` then ends the alert.")
 
 
@@ -53,7 +53,7 @@ def acknowledge_loss(
     namespace: NamespaceOption = NAMESPACE,
     timeout: TimeoutOption = TIMEOUT_MINUTES,
 ) -> None:
-    """End the alert about lost parts, and stop keeping their copies and the last backup."""
+    """Give up missing parts, so that their tables answer again without those rows."""
     from clickhouse_byoc.cli.confirmation import confirm_by_name, require_terminal
     from clickhouse_byoc.cli.waiting import progress_lines
 
@@ -62,12 +62,17 @@ def acknowledge_loss(
     print_tables(name, loss)
     if not loss.id:
         if loss.open_tables:
-            raise CliError("These parts are not lost.", "Start the replicas that do not run.")
+            raise CliError(
+                "The loss of these parts is already acknowledged.",
+                "If they stay, start the services that do not run: they may still have them.",
+            )
         return
-    if not yes and any(table.lost and table.lacks_rows for table in loss.tables):
+    if not yes and any(table.lacks_rows for table in loss.tables):
         require_terminal("byoc warehouse acknowledge-loss")
         confirm_by_name(
-            "Their broken copies and the last complete backup are no longer kept.", name
+            "The tables will answer without these rows, and the parts will not return. Their broken"
+            " copies and the last complete backup are no longer kept.",
+            name,
         )
     with progress_lines() as progress:
         operation.acknowledge(loss, timedelta(minutes=timeout), progress)

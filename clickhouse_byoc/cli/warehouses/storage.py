@@ -126,7 +126,7 @@ def undo_sweep(
             f" {result.lost_examples[0]}.",
             f"If `byoc warehouse storage {name} --refresh` misses any, restore a backup.",
         )
-    if operation.read()[0].loss.id:
+    if any(table.lost for table in operation.read()[0].loss.tables):
         restore_parts(name, stack, namespace)
 
 

@@ -1,22 +1,28 @@
-"""Records the parts that a warehouse has lost, and answers the requests about them."""
+"""Records the parts that a warehouse lacks, brings them back, and answers requests about them."""
 
 import re
-from collections import defaultdict
 from collections.abc import Callable, Mapping
-from contextlib import suppress
+from contextlib import AbstractContextManager, suppress
 from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 from functools import partial
 
+from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.common.redaction import redacted
-from clickhouse_byoc.contract.loss import MAX_NOTES, Loss, LostPart
+from clickhouse_byoc.contract.loss import MAX_NOTES, Loss, LostPart, TableLoss
 from clickhouse_byoc.contract.model import Warehouse
+from clickhouse_byoc.contract.names import WAKE
 from clickhouse_byoc.contract.schemas.records import write
+from clickhouse_byoc.controller.clickhouse.missing_parts import read_replica
 from clickhouse_byoc.controller.clickhouse.sql_client import RejectedError, Sql, SqlError
 from clickhouse_byoc.controller.cluster import Cluster, Key, Login
-from clickhouse_byoc.controller.health.rounds import Checks, run_logged
+from clickhouse_byoc.controller.health.healing import Healing, Replicas
+from clickhouse_byoc.controller.health.rounds import Checks, logged_failure, run_logged
 from clickhouse_byoc.controller.health.table_checks import TableChecks
-from clickhouse_byoc.controller.kubernetes.client import WAREHOUSE, KubeClient
+from clickhouse_byoc.controller.health.table_guard import TableGuard
+from clickhouse_byoc.controller.keeper_recovery.keeper_client import KeeperSession, keeper_session
+from clickhouse_byoc.controller.kubernetes.client import SERVICE, WAREHOUSE, KubeClient
+from clickhouse_byoc.controller.reconcile.keeper.definitions_copy import serving_address
 from clickhouse_byoc.scaling.replicas import PodPhase
 from clickhouse_byoc.warehouses.loss import statements
 from clickhouse_byoc.warehouses.loss.consequences import loss_conditions
@@ -24,12 +30,15 @@ from clickhouse_byoc.warehouses.loss.record import (
     Reports,
     TableReport,
     acknowledged,
-    part_in,
+    with_doubtful_part,
     with_dropped,
     with_reports,
 )
 from clickhouse_byoc.warehouses.loss.restoration import PartKey, attachments, left_out, with_parts
+from clickhouse_byoc.warehouses.server.storage_profiles import PROFILES
 
+EVERY = timedelta(seconds=4)
+"""While a table lacks parts."""
 INTERVAL, FULL_INTERVAL = timedelta(seconds=25), timedelta(minutes=10)
 """The counters are read if a replica shows a sign of loss, and otherwise at the longer interval."""
 SURVEY_TIMEOUT = timedelta(seconds=30)
@@ -46,49 +55,113 @@ class QuietLook:
 
 
 @dataclass(kw_only=True)
+class Memory:
+    """What the survey remembers about one warehouse. A new controller starts without it."""
+
+    healing: Healing
+    asked_at: datetime | None = None
+    quiet: QuietLook | None = None
+    has_blocked_tables: bool = False
+
+    @property
+    def is_busy(self) -> bool:
+        healing = self.healing
+        return bool(self.has_blocked_tables or healing.guard.just_blocked or healing.without_copies)
+
+
+@dataclass(kw_only=True)
 class LossSurvey:
     kube: KubeClient
     cluster: Cluster
     sql: Sql
     namespace: str
     clock: Callable[[], datetime]
-    asked_at: dict[str, datetime] = field(default_factory=dict)
-    quiet: dict[str, QuietLook] = field(default_factory=dict)
+    open_keeper: Callable[[str], AbstractContextManager[KeeperSession]] = keeper_session
+    memories: dict[str, Memory] = field(default_factory=dict)
     table_checks: dict[str, TableChecks] = field(default_factory=dict)
 
     def due(self) -> Checks:
         names = {each["metadata"]["name"] for each in self.kube.list(WAREHOUSE, self.namespace, {})}
-        for name in set(self.asked_at.copy()) - names:
-            self.asked_at.pop(name)
-            self.quiet.pop(name, None)
+        for name in set(self.memories.copy()) - names:
+            self.memories.pop(name)
             self.table_checks.pop(name, None)
         return {name: partial(self.survey, name) for name in names}
+
+    def memory_of(self, warehouse: Warehouse) -> Memory:
+        if (known := self.memories.get(warehouse.name)) is not None:
+            return known
+        guard = TableGuard(
+            sql=self.sql,
+            open_keeper=partial(self.keeper_of, Key(warehouse.namespace, warehouse.name)),
+            keeps_parts=not PROFILES[warehouse.profile].capabilities.shared_bytes,
+        )
+        return self.memories.setdefault(warehouse.name, Memory(healing=Healing(guard=guard)))
+
+    def keeper_of(self, key: Key) -> AbstractContextManager[KeeperSession]:
+        if found := self.cluster.warehouse(key):
+            observed = self.cluster.observe_warehouse(self.cluster.deployment(), found[0])
+            if address := serving_address(found[0], observed):
+                return self.open_keeper(address)
+        raise ClusterError(f"Keeper of warehouse {key.name} has no majority")
 
     def survey(self, name: str) -> None:
         key, now = Key(self.namespace, name), self.clock()
         found = self.cluster.warehouse(key)
         if found is None or found[0].deleting:
             return
-        warehouse = found[0]
-        urgent = bool(warehouse.loss.open_tables) or wants_restore(warehouse)
-        if not urgent and now - self.asked_at.get(name, now - INTERVAL) < INTERVAL:
+        warehouse, memory = found[0], self.memory_of(found[0])
+        is_due = memory.asked_at is None or now - memory.asked_at >= INTERVAL
+        urgent = bool(warehouse.loss.open_tables) or wants_restore(warehouse) or memory.is_busy
+        if not (urgent or is_due):
             return
-        self.asked_at[name] = now
+        if is_due:
+            memory.asked_at = now
         if urgent:  # a stale record could forget that a part was attached
             self.kube.refresh_object(WAREHOUSE, self.namespace, name)
             warehouse = (self.cluster.warehouse(key) or found)[0]
         replicas = [
-            one for each in self.cluster.services_of(key) for one in self.cluster.observe(each)
+            (service, one)
+            for service in self.cluster.services_of(key)
+            for one in self.cluster.observe(service)
         ]
-        running = {r.seen.rid: r.address for r in replicas if r.seen.pod is PodPhase.READY}
+        running = {r.seen.rid: r.address for _, r in replicas if r.seen.pod is PodPhase.READY}
         login = None if warehouse.recovering else self.cluster.login(warehouse)
+        if login is None:
+            memory.healing.guard.permissions.clear()  # a recovered Keeper has new nodes
         reports = self.read(login, warehouse, running, urgent=urgent) if login else {}
-        loss = with_reports(warehouse.loss, reports, {r.seen.rid for r in replicas}, now)
+        # A replica without clients fetches parts for other reasons too.
+        for rid in reports.keys() - {one.seen.rid for _, one in replicas if one.seen.holds_data}:
+            reports[rid] = {u: replace(each, missing=()) for u, each in reports[rid].items()}
+        loss = with_reports(warehouse.loss, reports, {one.seen.rid for _, one in replicas}, now)
         warehouse = self.record(warehouse, acknowledged(loss, warehouse.loss_acknowledgement, now))
+        if login and reports and (any(reports.values()) or memory.has_blocked_tables):
+            warehouse = self.heal(login, warehouse, replicas, reports)
         if wants_restore(warehouse):
             self.restore(login, warehouse, running, reports)
-        elif login:
+        elif login and is_due:
             run_logged(name, partial(self.check_tables, login, warehouse))
+
+    def heal(
+        self, login: Login, warehouse: Warehouse, replicas: Replicas, reports: Reports
+    ) -> Warehouse:
+        """Returns the warehouse with the record as it is afterwards."""
+        healing, now = self.memory_of(warehouse).healing, self.clock()
+
+        def record_doubt(table: TableLoss, part: LostPart) -> None:
+            nonlocal warehouse
+            warehouse = self.record(warehouse, with_doubtful_part(warehouse.loss, table, part, now))
+
+        with logged_failure(warehouse.name):
+            healing.heal(
+                login, warehouse.loss, replicas, reports, now=now, record_doubt=record_doubt
+            )
+        services = {service.name: service for service, _ in replicas}
+        has_writer = any(one.seen.rid in reports and not its.read_only for its, one in replicas)
+        for name in services if healing.awaited and not has_writer else ():
+            if services[name].is_primary:  # a read-only replica cannot attach its own copies
+                call = {"metadata": {"annotations": {WAKE: f"parts-{now:%H%M}"}}}
+                self.kube.patch(SERVICE, self.namespace, name, call)
+        return warehouse
 
     def check_tables(self, login: Login, warehouse: Warehouse) -> None:
         """These checks are part of the survey, so that the record of a loss has only one writer."""
@@ -101,15 +174,18 @@ class LossSurvey:
 
     def read(
         self, login: Login, warehouse: Warehouse, running: Mapping[str, str], *, urgent: bool
-    ) -> Reports:
+    ) -> dict[str, Mapping[str, TableReport]]:
         """Returns the reports of the running replicas, or no reports if nothing can have
         changed."""
-        signs, broken, now = {}, 0, self.clock()
+        memory, now = self.memory_of(warehouse), self.clock()
+        signs, broken, blocked = {}, 0, 0
+        memory.healing.guard.just_blocked.clear()
         for rid, address in running.items():
             with suppress(SqlError):  # a replica without a report stays unknown
                 [row] = self.sql.rows(login, address, statements.SIGNS)
-                signs[rid], broken = row["given_up"], broken + row["broken"]
-        last = self.quiet.get(warehouse.name)
+                signs[rid], blocked = row["given_up"], blocked + row["blocked"]
+                broken += row["broken"] + row["checking"] + row["blocked"]
+        last, memory.has_blocked_tables = memory.quiet, bool(blocked)
         if (
             last
             and last.signs == signs
@@ -117,16 +193,18 @@ class LossSurvey:
             and not (broken or urgent)
         ):
             return {}
-        reports = {}
+        if not urgent:
+            memory.healing.guard.permissions.clear()  # so that they are compared with Keeper's
+        reports: dict[str, Mapping[str, TableReport]] = {}
         for rid in signs:
             with suppress(SqlError):  # a replica without a report stays unknown
                 reports[rid] = read_replica(self.sql, login, running[rid], warehouse.loss)
         counts = [each.counted for report in reports.values() for each in report.values()]
         recorded = {table.uuid: table.counted for table in warehouse.loss.tables}
         news = any(t.counted != recorded.get(u, 0) for r in reports.values() for u, t in r.items())
-        self.quiet.pop(warehouse.name, None)
+        memory.quiet = None
         if len(reports) == len(signs) and None not in counts and not (news or broken):
-            self.quiet[warehouse.name] = QuietLook(at=now, signs=signs)
+            memory.quiet = QuietLook(at=now, signs=signs)
         return reports
 
     def record(self, warehouse: Warehouse, loss: Loss) -> Warehouse:
@@ -138,7 +216,7 @@ class LossSurvey:
             self.cluster.announce(warehouse, "LossAcknowledged", f"Loss {before.id} was accepted")
         elif loss.id not in ("", before.id):
             [condition] = loss_conditions(after)
-            self.cluster.announce(warehouse, "PartsLost", condition.message, warning=True)
+            self.cluster.announce(warehouse, condition.reason, condition.message, warning=True)
         return after
 
     def restore(
@@ -179,37 +257,3 @@ class LossSurvey:
 
 def wants_restore(warehouse: Warehouse) -> bool:
     return warehouse.parts_request not in ("", warehouse.loss.restore_seen)
-
-
-def read_replica(sql: Sql, login: Login, address: str, loss: Loss) -> dict[str, TableReport]:
-    """Reads the broken and lost parts of each table. The counters come first, so that the rest is
-    at least as new."""
-
-    def names_by(column: str, statement: str) -> dict[str, list[str]]:
-        found = defaultdict(list)
-        for row in sql.rows(login, address, statement):
-            found[row[column]].append(row["name"])
-        return found
-
-    counts = sql.rows(login, address, statements.COUNTS)
-    broken = names_by("id", statements.BROKEN_PARTS)
-    awaited = names_by("id", statements.AWAITED_PARTS) if broken else {}
-    named = {each.uuid: each.counted - each.lost + len(each.parts) for each in loss.tables}
-    empty: dict[str, list[str]] = {}
-    logged: dict[str, list[str]] = {}
-    if any(row["lost"] and row["lost"] != named.get(row["id"]) for row in counts):
-        empty = names_by("id", statements.EMPTY_PARTS)
-        with suppress(RejectedError):  # the log is created with its first row
-            logged = names_by("table", statements.logged_losses(loss.logs_since))
-    return {
-        row["id"]: TableReport(
-            database=row["database"],
-            table=row["table"],
-            counted=row["lost"] if row["known"] else None,
-            broken={part: each for each in broken.get(row["id"], ()) if (part := part_in(each))},
-            awaited=awaited.get(row["id"], ()),
-            empty=empty.get(row["id"], ()),
-            logged=logged.get(f"{row['database']}.{row['table']}", ()),
-        )
-        for row in counts
-    }

@@ -1,8 +1,9 @@
 """Repeats a check for many objects, so that one that hangs delays no other."""
 
 import asyncio
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from concurrent.futures import Future, ThreadPoolExecutor
+from contextlib import contextmanager
 from datetime import timedelta
 
 import structlog
@@ -42,8 +43,14 @@ async def check_forever(
 
 
 def run_logged(name: str, check: Callable[[], None]) -> None:
-    try:
+    with logged_failure(name):
         check()
+
+
+@contextmanager
+def logged_failure(name: str) -> Iterator[None]:
+    try:
+        yield
     except ClusterError as error:
         log.warning("check failed", object=name, error=str(error))
     except Exception:

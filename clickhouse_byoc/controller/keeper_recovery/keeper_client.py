@@ -12,6 +12,7 @@ from kazoo.client import KazooClient
 from kazoo.exceptions import KazooException, NodeExistsError, NoNodeError, RolledBackError
 from kazoo.handlers.threading import KazooTimeoutError, SequentialThreadingHandler
 from kazoo.retry import KazooRetry, RetryFailedError
+from kazoo.security import ACL, ANYONE_ID_UNSAFE, OPEN_ACL_UNSAFE
 
 from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.contract.ports import KEEPER_PORT
@@ -89,6 +90,26 @@ class KeeperSession:
             raise KeeperError(
                 f"Keeper rejected the transaction that begins with {paths[0]}: {cause!r}"
             )
+
+    def append(self, queue: str, version: int, prefix: str, data: bytes) -> bool:
+        """Adds a sequential child; False if the node `queue` no longer has this version."""
+        transaction = self.client.transaction()
+        transaction.check(queue, version)
+        transaction.create(f"{queue}/{prefix}", data, sequence=True)
+        results = self.wait(transaction.commit_async(), queue)
+        return not any(isinstance(each, Exception) for each in results)
+
+    def permit(self, permissions: Mapping[str, int]) -> None:
+        """Sets what anyone may do with each node. It skips nodes that do not exist."""
+        paths = list(permissions)
+        for start in range(0, len(paths), MAX_PIPELINED_REQUESTS):
+            batch = paths[start : start + MAX_PIPELINED_REQUESTS]
+            for path, request in [(path, self.client.get_acls_async(path)) for path in batch]:
+                wanted = [ACL(permissions[path], ANYONE_ID_UNSAFE)]
+                answer = self.wait(request, path, NoNodeError)
+                # ClickHouse Keeper stores no list for a node that is open to all.
+                if answer and (answer[0] or OPEN_ACL_UNSAFE) != wanted:
+                    self.wait(self.client.set_acls_async(path, wanted), path, NoNodeError)
 
     def delete_children(self, path: str) -> None:
         for name in self.children(path):

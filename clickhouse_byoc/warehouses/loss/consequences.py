@@ -26,9 +26,9 @@ def loss_conditions(warehouse: Warehouse) -> list[Condition]:
     accept = f"`byoc warehouse acknowledge-loss {name}`"
     if not any(table.lacks_rows for table in tables):
         reason, advice = "PartsRestored", f"Check the rows, then run {accept}."
-    elif not loss.id:
+    elif not any(table.lost for table in tables):
         reason = "PartsUnavailable"
-        advice = "Another replica still has the rows."
+        advice = how_parts_return(name) if loss.id else why_parts_stay(tables[0])
     elif loss.holders:
         reason = "PartsLost"
         advice = (
@@ -38,19 +38,29 @@ def loss_conditions(warehouse: Warehouse) -> list[Condition]:
     else:
         reason = "PartsLost"
         advice = f"Load the rows again or restore a backup, then run {accept}."
-    if waiting := next((table for table in tables if table.awaited), None):
-        advice += f" {how_to_get_awaited(waiting)}"
+    if any(table.lacks_rows for table in tables):
+        advice = f"Reads and mutations are refused while rows are missing. {advice}"
     return [Condition(type="DataIntact", holds=False, reason=reason, message=f"{found}. {advice}")]
 
 
-def how_to_get_awaited(table: TableLoss) -> str:
+def why_parts_stay(table: TableLoss) -> str:
     """A read-only replica never merges. If it has the sources of a merged part that the others have
     lost, all of them wait for each other."""
     alter = f"ALTER TABLE {table.name}"
     return (
-        "Start the services and replicas that do not run: `byoc service list` shows them. If all"
-        f" run, let read-only replicas merge with {alter} MODIFY SETTING always_fetch_merged_part"
-        f" = 0, and afterwards run {alter} RESET SETTING always_fetch_merged_part."
+        "ClickHouse gives the parts up within a minute, unless another replica has their rows. Then"
+        " start the services that do not run: `byoc service list` shows them. If all run, let"
+        f" read-only replicas merge with {alter} MODIFY SETTING always_fetch_merged_part = 0, and"
+        f" afterwards run {alter} RESET SETTING always_fetch_merged_part."
+    )
+
+
+def how_parts_return(warehouse: str) -> str:
+    return (
+        "The parts return by themselves when the bucket serves their objects, and a service that"
+        f" writes runs. `byoc warehouse undo-sweep {warehouse} --missing` restores deleted objects."
+        f" If they are gone for good, `byoc warehouse acknowledge-loss {warehouse}` gives the parts"
+        " up."
     )
 
 
@@ -67,7 +77,7 @@ def describe_table(table: TableLoss) -> str:
         where += f" and {len(partitions) - MAX_PARTITIONS_SHOWN} more"
     where = f"partition ID {where}" if partitions else "an unknown partition"
     if not table.lost:
-        return f"Table {table.name} has broken parts in {where} that no running replica has"
+        return f"Table {table.name} lacks parts in {where} that could not be read"
     restored = sum(part.restored for part in table.parts)
     count = f"{table.lost} part{'s' if table.lost > 1 else ''}"
     return f"Table {table.name} lost {count} in {where}" + (
@@ -98,7 +108,6 @@ def why_replica_stays(warehouse: Warehouse | None, rid: str) -> str:
     if warehouse is None or rid not in warehouse.loss.holders:
         return ""
     return (
-        f"it has broken parts of tables that lost rows. Run `byoc warehouse restore-parts"
-        f" {warehouse.name}`, or give them up with `byoc warehouse acknowledge-loss"
-        f" {warehouse.name}`"
+        "it has broken parts of tables that lack rows. The condition DataIntact in `byoc status`"
+        " says how they return, and how to give them up"
     )

@@ -1,6 +1,6 @@
-"""Chooses the broken copies to attach, so that no row comes back twice.
+"""Chooses the broken copies of lost parts to attach, so that no row comes back twice.
 
-Only parts that ClickHouse gave up are attached. It has fetched every other broken part again.
+These are parts that ClickHouse has given up. They return under new names, and only on request.
 """
 
 from collections import defaultdict
@@ -87,4 +87,4 @@ def left_out(loss: Loss, reports: Reports, errors: Mapping[PartKey, str]) -> Ite
         if (unnamed := table.lost - len(table.parts)) > 0:
             yield f"{table.name}: the names of {unnamed} lost parts are not known"
         if table.awaited:
-            yield f"{table.name}: another replica still has the rows of part {table.awaited[0]}"
+            yield f"{table.name}: part {table.awaited[0]} returns by itself once it can be read"

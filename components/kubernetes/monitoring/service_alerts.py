@@ -233,7 +233,7 @@ SERVICE_ALERTS = (
         lasting=0 * MINUTE,
         severity=Severity.CRITICAL,
         # Alerts leave the cluster, so they do not name tables or partitions.
-        summary="{{ $value }} tables of {{ $labels.warehouse }} have lost rows.",
+        summary="{{ $value }} tables of {{ $labels.warehouse }} lack rows.",
         remedy="`byoc status` shows the tables, their partitions and the next command.",
     ),
     Alert(

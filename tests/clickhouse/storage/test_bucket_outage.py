@@ -13,8 +13,8 @@ from moto.moto_server.werkzeug_app import DomainDispatcherApplication
 
 from clickhouse_byoc.contract.loss import Loss
 from clickhouse_byoc.contract.warehouse_spec import Disk, Encryption
+from clickhouse_byoc.controller.clickhouse.missing_parts import read_replica
 from clickhouse_byoc.controller.clickhouse.sql_client import HttpSql
-from clickhouse_byoc.controller.health.loss_survey import read_replica
 from clickhouse_byoc.controller.health.write_checks import check_replica
 from clickhouse_byoc.local.clickhouse.engine import Engine
 from clickhouse_byoc.seeding.pointers import parse_pointer
