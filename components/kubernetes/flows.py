@@ -123,7 +123,7 @@ CREDENTIALS = tcp(80)
 SQL = tcp(HTTP_PORT, TCP_PORT)
 CLIENT_PORTS = tcp(HTTPS_PORT, NATIVE_TLS_PORT)
 SLEEPERS = (Port(number=FIRST_ACTIVATOR_PORT, last=LAST_ACTIVATOR_PORT),)
-"""The activator uses two ports for each service that can sleep."""
+"""The activator uses two ports for each service that can sleep, or whose clients can move."""
 HEALTH = tcp(8080)
 KUBELET = tcp(10250)
 

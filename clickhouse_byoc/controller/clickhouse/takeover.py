@@ -43,6 +43,8 @@ WHERE NOT is_done AND (database, table) IN ({TABLES})
 """  # noqa: S608 - all names are constants
 """A mutation that only waits for a missing part has changed all rows that a query can see."""
 
+TABLES_AT_ONCE = 50
+
 Table = tuple[str, str]
 
 
@@ -55,26 +57,32 @@ class Successor:
     open_keeper: Callable[[], AbstractContextManager[KeeperSession]]
 
     def catch_up(self) -> list[str]:
-        """Raises if the replica lacks something that clients have to wait for. Returns the tables
-        that may lack rows which are no longer awaited."""
-        for row in self.rows(DATABASES):
-            self.sql.run(self.login, self.peer.address, sync_database(row["name"]), SYNC_SETTINGS)
-        incomplete = set()
-        for row in self.rows(UNREAD_LOGS):
-            if row["is_broken"] and self.takeover.overdue:  # it must not block all other tables
-                incomplete.add(table_of(row))
-            else:
-                self.sync(table_of(row), "PULL")
+        """Raises if the replica lacks something that clients have to wait for. Returns what may
+        lack changes that are no longer awaited: one broken object must not block all others."""
+        stuck = [row["name"] for row in self.rows(DATABASES) if not self.sync_schema(row["name"])]
+        unread = self.rows(UNREAD_LOGS)
+        broken = {table_of(row) for row in unread if row["is_broken"] and self.takeover.overdue}
+        self.sync(sorted({table_of(row) for row in unread} - broken), "PULL")
+        incomplete = set(broken)
         if queue := self.rows(QUEUE):
             with self.open_keeper() as keeper:
-                for table in sorted({table_of(row) for row in queue} - incomplete):
+                for table in sorted({table_of(row) for row in queue} - broken):
                     if not self.fetch(keeper, table, [r for r in queue if table_of(r) == table]):
                         incomplete.add(table)
-        if mutations := self.rows(UNAPPLIED_MUTATIONS):
+        if mutations := [r for r in self.rows(UNAPPLIED_MUTATIONS) if table_of(r) not in broken]:
             with self.open_keeper() as keeper:
                 for row in mutations:
                     self.check_mutation(keeper, row)
-        return [".".join(table) for table in sorted(incomplete)]
+        return [*stuck, *(".".join(table) for table in sorted(incomplete))]
+
+    def sync_schema(self, database: str) -> bool:
+        try:
+            self.sql.run(self.login, self.peer.address, sync_database(database), SYNC_SETTINGS)
+        except RejectedError:
+            if not self.takeover.overdue:
+                raise
+            return False
+        return True
 
     def fetch(self, keeper: KeeperSession, table: Table, entries: list[Row]) -> bool:
         """Returns False if it leaves out a part that may have been acknowledged."""
@@ -96,7 +104,7 @@ class Successor:
             awaited = [row for row in acknowledged if not row["is_part"] or is_awaited(row)]
         if awaited:
             with suppress(RejectedError):  # it waits for all entries, so the queue decides
-                self.sync(table, "LIGHTWEIGHT")
+                self.sync([table], "LIGHTWEIGHT")
             left = {row["node_name"] for row in self.rows(QUEUE) if table_of(row) == table}
             if any(row["node_name"] in left for row in awaited):
                 raise SqlError(f"replica {self.peer.rid} lacks rows of {'.'.join(table)}")
@@ -124,9 +132,12 @@ class Successor:
             raise SqlError(f"replica {self.peer.rid} cannot read {'.'.join(table)} in Keeper")
         return rows[0]["zookeeper_path"], rows[0]["replica_is_active"]
 
-    def sync(self, table: Table, mode: str) -> None:
-        statement = f"SYSTEM SYNC REPLICA {'.'.join(map(identifier, table))} {mode}"
-        self.sql.run(self.login, self.peer.address, statement, {"receive_timeout": 1})
+    def sync(self, tables: list[Table], mode: str) -> None:
+        """Sends many at once, because the log of every empty table looks unread."""
+        each = [f"SYSTEM SYNC REPLICA {'.'.join(map(identifier, name))} {mode}" for name in tables]
+        for start in range(0, len(each), TABLES_AT_ONCE):
+            statement = " PARALLEL WITH ".join(each[start : start + TABLES_AT_ONCE])
+            self.sql.run(self.login, self.peer.address, statement, {"receive_timeout": 1})
 
     def rows(self, query: str) -> list[Row]:
         return self.sql.rows(self.login, self.peer.address, query)

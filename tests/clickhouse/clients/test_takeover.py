@@ -9,6 +9,7 @@ import pytest
 from clickhouse_byoc.controller.clickhouse.databases.sql_databases import SqlDatabases
 from clickhouse_byoc.controller.clickhouse.sql_client import HttpSql, SqlError
 from clickhouse_byoc.controller.cluster import Login, Peer
+from clickhouse_byoc.controller.keeper_recovery.keeper_client import keeper_session
 from clickhouse_byoc.scaling.placement import Takeover
 from tests.clickhouse.processes import OPERATOR_PASSWORD
 from tests.clickhouse.product_warehouse import product_warehouse
@@ -40,15 +41,18 @@ def servers(warehouse):
     return warehouse
 
 
+def keeper_of(server) -> str:
+    return f"{server.address.rpartition('.')[0]}.160"
+
+
 def take_over(server, takeover: Takeover = FROM_A) -> list[str] | None:
     """Returns None if the replica must not get the clients yet."""
     login = Login(user="byoc_operator", password=OPERATOR_PASSWORD)
     peer = Peer(rid=server.rid, service="main", address=server.address)
-    keeper = f"{server.address.rpartition('.')[0]}.160"
     try:
-        return list(SqlDatabases(HttpSql()).take_over(login, peer, takeover, keeper))
+        return list(SqlDatabases(HttpSql()).take_over(login, peer, takeover, keeper_of(server)))
     except SqlError as error:
-        if not re.search("lacks rows|not finished a mutation|pulling is cancelled", str(error)):
+        if not re.search("lacks rows|not finished a mutation|is cancelled|readonly", str(error)):
             raise
         return None
 
@@ -88,6 +92,20 @@ def test_a_mutation_is_not_awaited_if_the_old_replica_had_not_finished_it(server
     )
     assert take_over(b) == []
     assert take_over(b, replace(FROM_A, sources=("removed",))) is None
+
+
+def test_a_table_that_is_read_only_here_blocks_the_others_only_for_a_while(servers) -> None:
+    a, b, _ = servers
+    for name in ("empty", "other", "broken"):
+        a.query(f"CREATE TABLE {name} (id UInt8) ORDER BY id")
+    assert take_over(b) == []
+    path = b.query("SELECT replica_path FROM system.replicas WHERE table = 'broken'")
+    with keeper_session(keeper_of(b)) as keeper:
+        keeper.delete_tree(path)
+    b.query("SYSTEM RESTART REPLICA broken")
+    assert (take_over(b), take_over(b, OVERDUE)) == (None, ["default.broken"])
+    b.query("SYSTEM RESTORE REPLICA broken")
+    a.query("DROP TABLE broken SYNC")
 
 
 def test_parts_that_only_a_killed_replica_has_do_not_block_for_ever(servers) -> None:
