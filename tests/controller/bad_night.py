@@ -14,6 +14,7 @@ from datetime import datetime, timedelta
 from clickhouse_byoc.contract.names import DISCARD, GROUP, REPLICA_LABEL, SEED_LABEL, SERVICE_LABEL
 from clickhouse_byoc.contract.new_warehouse import new_warehouse_spec
 from clickhouse_byoc.contract.seeded_restart import SeededRestart
+from clickhouse_byoc.controller.clickhouse.sql_client import SqlError
 from clickhouse_byoc.scaling.copying import Contents, Work
 from clickhouse_byoc.scaling.time_limits import Limits
 from tests.controller.memory_databases import MemoryDatabases
@@ -84,6 +85,22 @@ class ReplicatedParts(MemoryDatabases):
         self.parts.pop(rid, None)
         held = set().union(*(self.parts.get(each, ()) for each in self.registered))
         self.given_up |= self.written.keys() - held
+
+    def catch_up(self, login, peer, sources) -> None:
+        self.change()
+        self.fetch()
+        if self.lacking(peer.rid, timedelta(0)):
+            raise SqlError("SYNC REPLICA timed out")
+
+    def take_over(self, login, peer, takeover, keeper) -> list[str]:
+        self.change()
+        self.fetch()
+        lacking = self.lacking(peer.rid, timedelta(0))
+        for part in lacking:
+            holders = {rid: rid in self.running for rid, has in self.parts.items() if part in has}
+            if not takeover.overdue or takeover.awaits_part("", holders):
+                raise SqlError(f"replica {peer.rid} lacks rows")
+        return ["default.t"] if lacking else []
 
     def fetch(self) -> None:
         available = self.available()
@@ -238,6 +255,36 @@ class Night:
     def kill_controller(self) -> None:
         self.controller_down = True
         self.stage.restart()
+
+
+class RoutedNight(Night):
+    """A client inside the cluster inserts with a quorum, and must always find its rows."""
+
+    def prepare(self) -> None:
+        self.stage.edit(MAIN, routing="client", replicas=3)
+        self.has_answered = False
+
+    def use_service(self) -> None:
+        data, serving = self.data, self.stage.serving(MAIN) - self.data.silent
+        self.has_served.update(serving)
+        found = self.kube.documents.get(("Service", SPACE, "lake-main"))
+        rid = found and found["spec"]["selector"].get(REPLICA_LABEL)
+        self.has_answered = rid in serving
+        if not self.has_answered:
+            return
+        missing = data.lacking(rid, timedelta(0)) - self.excused
+        assert not missing, f"replica {rid} answers without {sorted(missing)}"
+        others = sorted((data.running & data.joined.keys()) - data.silent - {rid})
+        if others and not (data.keeper_lost or data.down):
+            part = f"all_{next(self.numbers)}_0"
+            for holder in (rid, self.random.choice(others)):
+                data.parts.setdefault(holder, set()).add(part)
+            data.written[part] = self.kube.now
+
+    def check_rows(self) -> bool:
+        self.pass_time(3)
+        assert self.has_answered, f"the client has no replica: {self.stage.status(MAIN)}"
+        return super().check_rows()
 
 
 class SharingNight(Night):

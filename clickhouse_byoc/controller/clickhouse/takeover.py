@@ -78,7 +78,7 @@ class Successor:
     def sync_schema(self, database: str) -> bool:
         try:
             self.sql.run(self.login, self.peer.address, sync_database(database), SYNC_SETTINGS)
-        except RejectedError:
+        except RejectedError:  # once overdue, it is named in a warning
             if not self.takeover.overdue:
                 raise
             return False
