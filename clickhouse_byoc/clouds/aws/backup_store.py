@@ -28,6 +28,8 @@ class S3Store:
 
     def __init__(self, client_of: ClientOf) -> None:
         self.client_of = client_of
+        self.positions: dict[tuple[str, str], dict[str, str]] = {}
+        """Where erasures continue. A new listing would pass over all their delete markers."""
 
     def size(self, place: Place, keys: Mapping[str, str], path: str) -> int | None:
         """Returns None if the object does not exist."""
@@ -45,9 +47,10 @@ class S3Store:
 
     def is_listed(self, place: Place, keys: Mapping[str, str], key: str) -> bool:
         with translate_errors(f"check s3://{place.bucket}/{key}"):
-            client = self.client_of(place, keys)
-            page = client.list_objects_v2(Bucket=place.bucket, Prefix=key, MaxKeys=1)
-        return any(each["Key"] == key for each in page.get("Contents") or ())
+            listing = self.client_of(place, keys).get_paginator("list_objects_v2")
+            pages = listing.paginate(Bucket=place.bucket, Prefix=key, MaxKeys=1)
+            listed = (each["Key"] for page in pages for each in page.get("Contents") or ())
+            return next(listed, None) == key
 
     def read(self, place: Place, keys: Mapping[str, str], path: str) -> Iterable[bytes]:
         key = f"{place.prefix}{path}"
@@ -97,14 +100,17 @@ class S3Store:
                 f"refusing to delete all of s3://{place.bucket}/{place.prefix}: no folder given"
             )
         prefix = f"{place.prefix}{folder.strip('/')}/"
+        position = self.positions.pop((place.bucket, prefix), {})
         with translate_errors(f"delete s3://{place.bucket}/{prefix}"):
             client = self.client_of(place, keys)
             for _ in range(PAGES_AT_ONCE):
-                page = client.list_objects_v2(Bucket=place.bucket, Prefix=prefix)
-                found = [{"Key": each["Key"]} for each in page.get("Contents") or ()]
-                if not found:
+                page = client.list_objects_v2(Bucket=place.bucket, Prefix=prefix, **position)
+                if found := [{"Key": each["Key"]} for each in page.get("Contents") or ()]:
+                    delete(client, place.bucket, found)
+                if not page.get("IsTruncated"):  # behind many delete markers, pages are empty
                     return True
-                delete(client, place.bucket, found)
+                position = {"ContinuationToken": page["NextContinuationToken"]}
+        self.positions[place.bucket, prefix] = position
         return False
 
 

@@ -134,7 +134,7 @@ def older_versions(client: ClientOf, raw: Raw) -> Iterator[str]:
 
 def content(client: ClientOf, raw: Raw) -> Iterator[str]:
     versions = client("s3").list_object_versions(Bucket=raw["Name"], MaxKeys=1)
-    if versions.get("Versions") or versions.get("DeleteMarkers"):
+    if versions.get("Versions") or versions.get("DeleteMarkers") or versions.get("IsTruncated"):
         yield ALL_VERSIONS.format(**raw)
 
 

@@ -155,7 +155,8 @@ def by_bucket(place: Place, inputs: Props) -> Iterator[Candidate]:
 
 
 def bucket_usage(s3: Any, bucket: str) -> str:
-    if s3.list_objects_v2(Bucket=bucket, MaxKeys=1).get("Contents"):
+    pages = s3.get_paginator("list_objects_v2").paginate(Bucket=bucket, MaxKeys=1)
+    if any(page.get("Contents") for page in pages):
         return "contains objects"
     return (
         "contains object versions" if s3.get_bucket_versioning(Bucket=bucket).get("Status") else ""
