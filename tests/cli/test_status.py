@@ -296,3 +296,21 @@ def test_an_old_node_image_is_reported_also_without_the_cluster(
     assert "Node images\nThe node image of system" in byoc("status", "--stack", "local").ok().out
     shown = json.loads(byoc("status", "--stack", "local", "--json").ok().out)
     assert "upgrade-plan --to 1.35" in shown["nodeImageWarnings"][0]
+
+
+@pytest.mark.parametrize(
+    ("component", "outputs", "says"),
+    [
+        ("Monitoring", {"has_receiver": False}, "Add a receiver"),
+        ("Platform", {}, "monitoring is not installed"),
+        ("Monitoring", {"has_receiver": True}, ""),
+        ("Monitoring", {}, None),
+    ],
+)
+def test_alerts_that_reach_nobody_are_reported(
+    opened: dict[str, Any], byoc: Byoc, component: str, outputs: dict[str, bool], says: str | None
+) -> None:
+    opened["resources"].append({"urn": f"{URN}byoc:kubernetes:{component}::x", "outputs": outputs})
+    warning = json.loads(byoc("status", "--stack", "local", "--json").ok().out)["alertWarning"]
+    assert says in warning if says else warning == says
+    assert ("Alerts reach nobody" in byoc("status", "--stack", "local").ok().out) is bool(says)

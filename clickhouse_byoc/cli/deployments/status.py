@@ -40,8 +40,8 @@ SLOW_IMPORTS = (
 def status(stack: StackOption = None, as_json: JsonOption = False) -> None:
     """Show the layers, cluster, workloads, warehouses and services, and their problems.
 
-    Warns 90 days before the support for a running version ends, and when node images on AWS are
-    more than 90 days old.
+    Warns if alerts reach nobody, 90 days before the support for a running version ends, and when
+    node images on AWS are more than 90 days old.
     """
     from clickhouse_byoc.operations.clouds import cloud_of_types
     from clickhouse_byoc.operations.deployments.deployment_state import state_of
@@ -58,7 +58,12 @@ def status(stack: StackOption = None, as_json: JsonOption = False) -> None:
     print_deployment(state)
     if cluster is not None:
         print_cluster(cluster)
-    for title, lines in (("End of support", warnings), ("Node images", of_nodes)):
+    alerts = [state.alert_warning] if state.alert_warning else []
+    for title, lines in (
+        ("Alerts", alerts),
+        ("End of support", warnings),
+        ("Node images", of_nodes),
+    ):
         if lines:
             heading(title)
             for line in lines:
@@ -83,6 +88,7 @@ def document(state: DeploymentState, cluster: ClusterState | None) -> dict[str, 
         "layers": state.layers,
         "pending": state.pending,
         "outputs": state.outputs,
+        "alertWarning": state.alert_warning,
         "cluster": {
             "server": cluster.server,
             "reachable": cluster.reachable,

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 from collections import Counter
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Any
@@ -17,6 +17,13 @@ SECRET_MARK = "4dabf18193072939515e22adb298388d"  # noqa: S105 - the engine's ma
 HIDDEN = "[secret]"
 KUBERNETES_PROVIDER = "pulumi:providers:kubernetes"
 
+MONITORING, PLATFORM = "byoc:kubernetes:Monitoring", "byoc:kubernetes:Platform"
+NO_RECEIVER = (
+    "Alerts reach nobody, not even those about lost data or failed backups. Add a receiver:"
+    " docs/monitoring.md#receivers-of-alerts."
+)
+NO_MONITORING = "Alerts reach nobody, because monitoring is not installed: docs/monitoring.md."
+
 
 @dataclass(frozen=True, kw_only=True)
 class DeploymentState:
@@ -27,6 +34,8 @@ class DeploymentState:
     changed_at: datetime | None = None
     pending: tuple[str, ...] = ()
     """Resources in an unknown state, because the engine was killed while changing them."""
+    alert_warning: str | None = ""
+    """Why alerts reach nobody. It is None if an earlier release did not record that."""
 
     @property
     def resources(self) -> int:
@@ -47,11 +56,20 @@ def state_of(stack: str, deployment: ReadOnlyDocument) -> DeploymentState:
             name: mask_secrets(value) for name, value in sorted(outputs_of(deployment).items())
         },
         changed_at=max(moments, default=None),
+        alert_warning=describe_unheard_alerts(resources),
         pending=tuple(
             f"{each['type']} {resource_of(each['resource']['urn'])}"
             for each in deployment.get("pending_operations") or ()
         ),
     )
+
+
+def describe_unheard_alerts(resources: Sequence[ReadOnlyDocument]) -> str | None:
+    outputs = {resource_of(each["urn"]).type: each.get("outputs") or {} for each in resources}
+    if MONITORING not in outputs:
+        return NO_MONITORING if PLATFORM in outputs else ""
+    has_receiver = outputs[MONITORING].get("has_receiver")
+    return None if has_receiver is None else "" if has_receiver else NO_RECEIVER
 
 
 def outputs_of(deployment: ReadOnlyDocument) -> ReadOnlyDocument:

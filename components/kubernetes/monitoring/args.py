@@ -93,6 +93,11 @@ class AlertmanagerArgs:
     volume_gib: int = 5
     replicas: int = 1
 
+    @property
+    def has_receiver(self) -> bool:
+        receivers = (self.webhook_url, self.operator_webhook_url, self.email)
+        return any(each is not None for each in receivers)
+
 
 @dataclass(frozen=True, kw_only=True)
 class GrafanaArgs:

@@ -48,7 +48,9 @@ class Monitoring(pulumi.ComponentResource):
         if args.grafana is not None:
             create_grafana(children, args, args.grafana)
         self.prometheus_url = URL
-        self.register_outputs({"prometheus_url": self.prometheus_url})
+        self.register_outputs(
+            {"prometheus_url": self.prometheus_url, "has_receiver": args.alertmanager.has_receiver}
+        )
 
 
 def features(args: MonitoringArgs) -> set[Feature]:

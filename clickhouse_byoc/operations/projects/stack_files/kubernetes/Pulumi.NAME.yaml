@@ -25,6 +25,14 @@ config:
   #   domain: clickhouse.example.com
   #   clusterIssuer: letsencrypt # of cert-manager; or tlsSecret: namespace/name
 
+  # Without a receiver, alerts about lost data or failed backups reach nobody. Set a webhook with
+  # `pulumi config set --secret --path byoc:monitoring.alertWebhook URL`, or send email:
+  # byoc:monitoring:
+  #   alertEmail:
+  #     to: [oncall@example.com]
+  #     sender: alerts@example.com
+  #     server: smtp.example.com:587
+
   # Made with the deployment. Later changes are made by `byoc warehouse` and `byoc service`.
   byoc:warehouses:
     - name: main
