@@ -27,7 +27,6 @@ config:
   byoc:retention:
     controlPlaneLogDays: 180
     flowLogDays: 90
-    backupDays: 90
   byoc:cluster:
     version: "1.36"
     apiAllowedCidrs: [198.51.100.0/24]

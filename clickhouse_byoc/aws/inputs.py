@@ -129,7 +129,7 @@ class RetentionArgsDict(TypedDict, total=False):
     control_plane_log_days: int
     flow_log_days: int
     metrics_days: int
-    backup_days: int
+    backup_days: int | None
     access_log_days: int
     noncurrent_days: int
     incomplete_upload_days: int

@@ -92,7 +92,7 @@ class StorageArgsDict(TypedDict, total=False):
 
 class RetentionArgsDict(TypedDict, total=False):
     metrics_days: int
-    backup_days: int
+    backup_days: int | None
 
 
 class MaintenanceWindowArgsDict(TypedDict, total=False):

@@ -66,3 +66,11 @@ MaxMemoryOption = Annotated[
     ),
 ]
 TIMEOUT_MINUTES = 30
+
+LastBackupOption = Annotated[
+    bool,
+    typer.Option(
+        "--last-backup/--no-last-backup",
+        help="Back up a primary whose data is to be kept before it is deleted.",
+    ),
+]

@@ -134,6 +134,13 @@ class BackupSpec:
         Trigger.ON_DEMAND
     )
     scheduled_for: Annotated[datetime | None, Field("Scheduled time of the backup.")] = None
+    last_of: Annotated[
+        str,
+        Field(
+            "UID of the primary whose deletion made this backup. Retention never deletes it.",
+            maxLength=64,
+        ),
+    ] = ""
 
 
 @stored(
@@ -144,7 +151,7 @@ class BackupSpec:
         ),
         "location": text("Human-readable location."),
         "durationSeconds": integer("Duration in seconds."),
-        "rows": integer("Total rows of the tables listed in tables.", format="int64"),
+        "rows": integer("Total rows of the tables that have statistics.", format="int64"),
     }
 )
 @dataclass(frozen=True, kw_only=True)
@@ -232,6 +239,17 @@ class BackupStatus:
         ),
     ] = ()
     tables_omitted: Annotated[int, Field("Number of tables without statistics.")] = 0
+    trimmed_tables: Annotated[
+        int,
+        Field(
+            "Number of tables whose statistics are only in backup.json. The next backup has these"
+            " tables too.",
+            omit_default=True,
+        ),
+    ] = 0
+    trimmed_rows: Annotated[
+        int, Field("Total rows of those tables.", format="int64", omit_default=True)
+    ] = 0
     proved_schema: Annotated[
         str,
         Field(

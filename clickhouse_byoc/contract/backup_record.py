@@ -53,12 +53,13 @@ def backup_from(document: ReadOnlyDocument) -> Backup:
 
 def backup_status(backup: Backup, scheme: str) -> Document:
     duration, place = backup.duration, backup.place
+    rows = backup.trimmed_rows + sum(table.rows for table in backup.tables)
     return write(backup, BackupStatus) | {
         "observedGeneration": backup.generation,
         "location": f"{scheme}://{place.bucket}/{place.prefix}{backup.path}" if place else None,
         "chain": backup.chain if backup.type else None,
         "durationSeconds": int(duration.total_seconds()) if duration is not None else None,
-        "rows": sum(table.rows for table in backup.tables) if backup.done else None,
+        "rows": rows if backup.done else None,
     }
 
 
@@ -69,6 +70,11 @@ def scheduled_backup(warehouse: str, namespace: str, due: datetime) -> dict[str,
         namespace,
         {"warehouse": warehouse, "trigger": "schedule", "scheduledFor": format_timestamp(due)},
     )
+
+
+def last_backup(warehouse: str, namespace: str, primary_uid: str) -> dict[str, Any]:
+    spec = {"warehouse": warehouse, "lastOf": primary_uid}
+    return backup_document(f"{warehouse}-last-{primary_uid[-8:]}", namespace, spec)
 
 
 def backup_document(name: str, namespace: str, spec: Mapping[str, Any]) -> dict[str, Any]:

@@ -34,12 +34,13 @@ DEFAULT_VOLUME_GIB = 100
 NEW_SYSTEM_TABLES = "granted"
 """The stack file, the CLI and the API write this value into a new warehouse."""
 
-PERIOD_HOURS = (6, 8, 12, 16, 20, 24, 36, 48)
+PERIOD_HOURS = (1, 2, 4, 6, 8, 12, 16, 20, 24, 36, 48)
 PERIOD_HOURS_WITH_START = (24, 48)
 """A start time means every day, or every other day."""
 RETENTION_HOURS = tuple(range(24, 1080 + 1, 24))
-DEFAULT_PERIOD_HOURS = 24
-DEFAULT_RETENTION_HOURS = 24
+DEFAULT_PERIOD_HOURS = 1
+DEFAULT_RETENTION_HOURS = 7 * 24
+"""The API server stores both in each new Warehouse, so existing ones keep earlier defaults."""
 
 MAX_OLD_PASSWORD_MINUTES = 7 * 24 * 60
 """How long a password can stay valid after it was changed."""

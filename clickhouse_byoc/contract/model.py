@@ -39,6 +39,7 @@ class Requests:
     wake: str = ""
     sleep: str = ""
     discard: str = ""
+    skip_last_backup: bool = False
     seeded_restart: SeededRestart | None = None
 
 

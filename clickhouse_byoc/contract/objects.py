@@ -20,6 +20,7 @@ from clickhouse_byoc.contract.names import (
     DELETED_DAYS_FACT,
     DISCARD,
     RECOVER_KEEPER,
+    SKIP_LAST_BACKUP,
     SLEEP,
     WAKE,
 )
@@ -141,6 +142,7 @@ def requests_from(annotations: Mapping[str, str]) -> Requests:
         wake=annotations.get(WAKE, ""),
         sleep=annotations.get(SLEEP, ""),
         discard=annotations.get(DISCARD, ""),
+        skip_last_backup=annotations.get(SKIP_LAST_BACKUP) == "true",
         seeded_restart=seeded_restart_from(annotations),
     )
 

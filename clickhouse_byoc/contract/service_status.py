@@ -18,6 +18,8 @@ from clickhouse_byoc.contract.schemas.parts import record, values_of
 from clickhouse_byoc.contract.schemas.records import read
 from clickhouse_byoc.contract.serving_state import EndpointStatus
 
+BACKED_UP = "BackedUp"
+"""A condition that is false while the deletion of a primary waits for its last backup."""
 BACKUP_CALL = "backup-"
 """Prefix of wake requests made for a backup."""
 

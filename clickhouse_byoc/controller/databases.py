@@ -171,6 +171,10 @@ class Databases(Protocol):
         """Returns the replica's activity, or None if that is currently unknown."""
         ...
 
+    def unchanged_for(self, login: Login, peer: Peer, within: timedelta) -> timedelta:
+        """Returns the time since the replica's data may last have changed, up to `within`."""
+        ...
+
     def close_connections(self, login: Login, peer: Peer) -> None:
         """Closes each native connection once its present query has ended."""
         ...

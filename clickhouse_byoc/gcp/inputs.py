@@ -78,7 +78,7 @@ class StorageArgsDict(TypedDict, total=False):
 
 class RetentionArgsDict(TypedDict, total=False):
     metrics_days: int
-    backup_days: int
+    backup_days: int | None
     incomplete_upload_days: int
 
 

@@ -20,6 +20,8 @@ from clickhouse_byoc.permissions.names import BucketPurpose
 
 OWN = (BucketPurpose.DATA, BucketPurpose.BACKUP, BucketPurpose.MONITORING)
 
+DEFAULT_COPY_DAYS = 60
+
 
 @dataclass(frozen=True, kw_only=True)
 class Replica:
@@ -29,7 +31,7 @@ class Replica:
     key_arn: pulumi.Input[str]
     role_arn: pulumi.Input[str]
     expiry_days: int | None = None
-    """None means as long as backups."""
+    """None means as long as backups, or `DEFAULT_COPY_DAYS`."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -41,7 +43,7 @@ class StorageArgs:
     versioned: bool
     leftovers: Lifecycle
     """Settings for all buckets, plus retention of backups and metrics."""
-    backup_days: int
+    backup_days: int | None
     metrics_days: int
     backup_infrequent_days: int | None = None
     backup_archive_days: int | None = None
@@ -127,8 +129,13 @@ def lifecycle(args: StorageArgs, purpose: BucketPurpose) -> Lifecycle:
             )
         case BucketPurpose.REPLICA:  # copies already start in a cheaper storage class
             own = args.replica.expiry_days if args.replica else None
-            return replace(args.leftovers, expiry_days=own or args.backup_days)
+            return replace(args.leftovers, expiry_days=days_of_copies(own, args.backup_days))
         case BucketPurpose.MONITORING:
             return replace(args.leftovers, expiry_days=args.metrics_days)
         case BucketPurpose.LOGS:
             return replace(args.leftovers, expiry_days=args.access_log_days)
+
+
+def days_of_copies(own_days: int | None, backup_days: int | None) -> int:
+    """Nothing but their age deletes the copies in another region, so they always expire."""
+    return own_days or backup_days or DEFAULT_COPY_DAYS

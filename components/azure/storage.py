@@ -14,6 +14,7 @@ from clickhouse_byoc.permissions.azure.names import ACCOUNT_SUFFIXES
 from clickhouse_byoc.permissions.names import BucketPurpose
 
 SMALLEST_RULE_PREFIX = 30
+MAX_RULE_DAYS = 99999
 MIN_CONTAINER_DAYS = 7
 """The built-in role for blobs also allows deleting their container. That can be undone."""
 SET_BY_DEFENDER = "networkRules.privateLinkAccesses"
@@ -40,7 +41,7 @@ class StorageArgs:
     allowed_cidrs: tuple[IPv4Network, ...] = ()
     allowed_subnets: tuple[pulumi.Input[str], ...] = ()
     soft_delete_days: int = 7
-    backup_days: int
+    backup_days: int | None
     backup_cool_days: int | None = None
     metrics_days: int
     warehouses: tuple[str, ...] = ()
@@ -124,16 +125,21 @@ class Storage(pulumi.ComponentResource):
         )
         return Bucket(container.id, account.name, container.name, account.id)
 
-    def _expire(self, purpose: BucketPurpose, days: int, cool_days: int | None = None) -> None:
+    def _expire(
+        self, purpose: BucketPurpose, days: int | None, cool_days: int | None = None
+    ) -> None:
         """Expires blobs by the time of their last write, which is an object's age on the other
-        clouds."""
+        clouds. Without any days, the rule stays but is off, because an operator may not delete it
+        and Azure refuses one without an action."""
+        is_enabled = bool(days or cool_days)
+        days = days if is_enabled else MAX_RULE_DAYS
         storage.ManagementPolicy(
             f"{self._name}-{purpose.value}",
             storage_account_id=self._accounts[purpose].id,
             rules=[
                 {
                     "name": "expire",
-                    "enabled": True,
+                    "enabled": is_enabled,
                     "filters": {"blob_types": ["blockBlob"]},
                     "actions": {
                         "base_blob": {

@@ -8,6 +8,7 @@ import pulumi
 from clickhouse_byoc.components.aws.cloud import auto_scaling_groups, aws_cloud, route53, s3
 from clickhouse_byoc.components.aws.key_policies import KeyPurpose
 from clickhouse_byoc.components.aws.load_balancers import LoadBalancerController
+from clickhouse_byoc.components.aws.storage import days_of_copies
 from clickhouse_byoc.components.kubernetes.cloud import DnsSolver, KeyService, NodeGroups
 from clickhouse_byoc.components.kubernetes.deployment import Addresses
 from clickhouse_byoc.components.kubernetes.monitoring import TelemetryArgs
@@ -49,7 +50,7 @@ def cloud_facts(config: AwsStackConfig, layers: Layers) -> CloudFacts:
             if config.storage.versioning
             else 0,
             backup_expiry_days=config.retention.backup_days,
-            backup_copy_days=replica.expiry_days or config.retention.backup_days
+            backup_copy_days=days_of_copies(replica.expiry_days, config.retention.backup_days)
             if (replica := config.storage.backup_replica)
             else 0,
         ),

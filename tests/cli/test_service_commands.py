@@ -319,7 +319,7 @@ def test_delete_asks_for_the_name_and_says_what_becomes_of_the_data(
 ) -> None:
     refused = byoc("service", "delete", "primary", typed="yes\n")
     assert refused.code == 1
-    assert "the data is kept in the bucket" in refused.err
+    assert "the data is kept in a last backup" in refused.err
     assert play.read("primary")
     gone = byoc("service", "delete", "primary", typed="primary\n").ok()
     assert gone.out.endswith("primary was deleted.\n")

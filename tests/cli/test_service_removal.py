@@ -19,6 +19,7 @@ from lightkube.types import PatchType
 from clickhouse_byoc.cli.errors import CliError
 from clickhouse_byoc.contract.backup_record import backup_from
 from clickhouse_byoc.contract.names import FINALIZER, KEEP_FILES, NAMESPACE
+from clickhouse_byoc.contract.objects import service_from
 from clickhouse_byoc.errors import KubeconfigError
 from clickhouse_byoc.operations import waiting
 from clickhouse_byoc.operations.backups.backups import Backups
@@ -200,3 +201,43 @@ def test_deleting_a_backup_says_what_happens_to_its_files(play: Play, keep_files
     backup = backup_from(cluster.get(BACKUP, "first", NAMESPACE))
     assert (backup.deleting, backup.finalizing) == (True, True)
     assert (backup.keep_files, backup.erase_files) == (keep_files, not keep_files)
+
+
+def block_on_last_backup(play: Play) -> None:
+    for kind, name in ((PIPE, "shop"), (SERVICE, "shore")):
+        finalizers(play, kind, name, None)
+    failed = {"type": "BackedUp", "status": "False", "reason": "LastBackupFailed"}
+    failed |= {"message": "the bucket refuses", "lastTransitionTime": "2026-01-05T12:00:00Z"}
+    resource: Any = SERVICE.resource()
+    change = {"status": {"conditions": [failed]}}
+    play.client.patch(
+        resource.Status, "boats", change, namespace=NAMESPACE, patch_type=PatchType.MERGE
+    )
+
+
+def test_a_last_backup_that_fails_ends_the_wait_at_once(play: Play, controller: None) -> None:
+    block_on_last_backup(play)
+    with pytest.raises(CliError, match="the bucket refuses") as refused:
+        take_down(play)
+    assert "--no-last-backup" in refused.value.remedy
+    assert left(play, SERVICE) == ["boats"]
+
+
+@pytest.mark.parametrize(
+    ("options", "skips"),
+    [
+        ({"last_backup": False}, True),
+        ({"doomed_buckets": ["ours"]}, True),
+        ({"doomed_buckets": ["other"]}, False),
+    ],
+)
+def test_no_last_backup_is_made_on_request_or_for_a_bucket_that_goes_too(
+    play: Play, controller: None, monkeypatch: pytest.MonkeyPatch, options: Any, skips: bool
+) -> None:
+    block_on_last_backup(play)
+    cluster = Cluster(play.client)
+    cluster.patch(WAREHOUSE, "lake", NAMESPACE, {"spec": {"backup": {"bucket": {"name": "ours"}}}})
+    monkeypatch.setattr(service_removal, "remove", lambda *_: None)
+    deployment: Any = DeploymentSample(cluster=lambda: cluster)
+    delete_services(deployment, Notes(), **options)
+    assert service_from(cluster.get(SERVICE, "boats", NAMESPACE)).requests.skip_last_backup is skips

@@ -61,6 +61,7 @@ class MemoryDatabases:
     """No statement succeeds, as when the object storage answers 503."""
     keeper_lost: bool = False
     join_errors: int = 0
+    unchanged: timedelta = timedelta(0)
     quiet_for: dict[str, timedelta] = field(default_factory=dict)
     querying_users: dict[str, list[str]] = field(default_factory=dict)
     """Since the last query of a replica that has had one lately."""
@@ -275,6 +276,9 @@ class MemoryDatabases:
             merges=self.merges.get(peer.rid, 0),
             users=frozenset(self.querying_users.get(peer.rid, ())),
         )
+
+    def unchanged_for(self, login: Login, peer: Peer, within: timedelta) -> timedelta:
+        return min(self.unchanged, within)
 
     def start_warm_up(
         self, login: Login, peer: Peer, serving: Sequence[Peer], limit: timedelta

@@ -95,6 +95,12 @@ class Stage:
             self.kube.tick()
         return self
 
+    def with_daily_backups(self) -> "Stage":
+        """States the schedule of earlier releases, with which days pass quickly."""
+        daily = {"periodHours": 24, "retentionHours": 24}
+        self.kube.person_edits("Warehouse", "lake", {"backup": daily})
+        return self
+
     def edit(self, name: str, **change: Any) -> None:
         self.kube.person_edits("Service", name, change)
 

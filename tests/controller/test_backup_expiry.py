@@ -56,7 +56,7 @@ def new_lake(primary: dict = PRIMARY, **facts: str) -> Stage:
     known = lake.kube.present("ConfigMap", "byoc-system", "deployment")["data"]
     del known["backup_expiry_days"]
     known.update(facts)
-    return lake.warehouse_with(main=primary).run_until_running("main")
+    return lake.warehouse_with(main=primary).with_daily_backups().run_until_running("main")
 
 
 def done(lake: Stage) -> list[dict]:

@@ -29,7 +29,7 @@ LIMITS = BackupLimits()
 
 @pytest.fixture(scope="module")
 def backed_up_lake() -> Stage:
-    return Stage().warehouse_with(main=PRIMARY).run_until_running("main")
+    return Stage().warehouse_with(main=PRIMARY).with_daily_backups().run_until_running("main")
 
 
 @pytest.fixture

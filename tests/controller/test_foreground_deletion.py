@@ -3,7 +3,7 @@ service's objects at once, whatever its finalizer still has to do."""
 
 import pytest
 
-from clickhouse_byoc.contract.names import SERVICE_LABEL
+from clickhouse_byoc.contract.names import GROUP, SERVICE_LABEL, SKIP_LAST_BACKUP
 from clickhouse_byoc.controller.cluster import Key
 from clickhouse_byoc.warehouses.manifests.parts import owner_references
 from tests.controller.certified_writer import WRITER
@@ -83,6 +83,8 @@ def test_the_last_service_goes(only_primary: Stage, kinds, retention: str, kept:
     lake.kube.person_edits("Warehouse", "lake", {"dataRetention": retention})
     await_deletion(delete_in_foreground(lake, "main", kinds), "main")
     assert len(claims(lake, "main")) == kept
+    phases = [lake.status(name, "Backup")["phase"] for name in lake.names("Backup")]
+    assert phases == (["Done"] if retention == "retain" else [])
 
 
 def test_retained_volumes_survive_a_crash_at_each_step(only_primary: Stage) -> None:
@@ -205,6 +207,8 @@ def test_a_writer_keeps_its_last_rows_if_its_warehouse_is_deleted_first(running_
         lake.kube.tick(3600)
     assert "writer" in lake.names("Service")
 
+    without_backup = {"metadata": {"annotations": {SKIP_LAST_BACKUP: "true"}}}
+    lake.kube.patch(f"{GROUP}/Service", "clickhouse", "main", without_backup)
     for service in ("main", "reader"):
         lake.delete("Service", service)
     lake.run(lambda: not lake.names("Warehouse"))

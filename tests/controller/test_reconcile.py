@@ -282,7 +282,8 @@ def test_retained_data_stays_on_its_volumes() -> None:
     stage.kube.person_edits("Warehouse", "lake", {"dataRetention": "retain"})
     stage.delete("Service", "main")
     stage.delete("Warehouse", "lake")
-    stage.run(lambda: not any(key[0].startswith(GROUP) for key in stage.kube.documents))
+    stage.run(lambda: not stage.names("Service") and not stage.names("Warehouse"))
+    assert len(stage.names("Backup")) == 1
     claims = [key[2] for key in stage.kube.documents if key[0] == "PersistentVolumeClaim"]
     assert len([name for name in claims if "lake-main" in name]) == 2
     assert len([name for name in claims if "keeper" in name]) == 3

@@ -1,7 +1,7 @@
 """Requests for backups, restores and recoveries that are refused or fail, and their outcome."""
 
 from dataclasses import dataclass, field
-from datetime import timedelta
+from datetime import datetime, timedelta
 from typing import Any
 
 import pytest
@@ -219,3 +219,18 @@ def test_a_recovery_has_ended_when_its_own_services_serve(cluster: Objects) -> N
     cluster.put(SERVICE, "reports", READER, phase="Degraded")
     with pytest.raises(OperationError, match="reports: not done"):
         recovery_in(cluster, "Done").wait("1", AT_ONCE)
+
+
+def test_a_dropped_table_comes_from_the_newest_backup_that_has_it(cluster, backups) -> None:
+    figures = {"database": "d", "parts": 1, "rows": 1, "bytes": 1, "checksum": "0"}
+    for hour, table, trimmed in ((12, "", 1), (13, "t", 1), (14, "other", 0), (15, "other", 0)):
+        status = {"tables": [figures | {"table": table}] * bool(table), "trimmedTables": trimmed}
+        status |= {"phase": "Done", "startedAt": f"2026-01-05T{hour}:00:00Z", "chain": 1}
+        cluster.put(BACKUP, f"at-{hour}", {"warehouse": "lake"}, **status)
+
+    def chosen(selection: Selection, at: datetime | None = None) -> str:
+        return TableRestores(backups=backups).choose_backup("lake", selection.request(""), None, at)
+
+    assert chosen(TABLE) == "at-13"
+    assert chosen(TABLE, START + timedelta(minutes=30)) == "at-12"
+    assert chosen(Selection(database="d")) == chosen(Selection(table="d.view")) == "at-15"

@@ -8,13 +8,21 @@ from typing import Any
 import pytest
 
 from clickhouse_byoc.contract.backup_record import backup_document
+from clickhouse_byoc.infra.config import parse
+from clickhouse_byoc.infra.deploying import deploy
 from clickhouse_byoc.operations.cluster import BACKUP
 from clickhouse_byoc.operations.deployments.data_at_stake import ONLY_BACKUPS, AtStake, lines
 from clickhouse_byoc.operations.deployments.removal import data_of
 from tests.components.aws import deployments as aws
 from tests.components.azure import deployments as azure
 from tests.components.gcp import deployments as gcp
+from tests.engine import run
+from tests.infra.config.documents import GOOD, changed
+from tests.infra.config.gcp_documents import GOOD_GCP
+from tests.shapes.shapes import shape
 
+DOCUMENTS = {"aws": GOOD, "gcp": GOOD_GCP, "azure": shape("azure-peered").document}
+LOOKUPS = {"aws": {}, "gcp": {"lookups": gcp.LOOKUPS}, "azure": {"lookups": azure.LOOKUPS}}
 RUNS = {"aws": aws.small, "gcp": gcp.small, "azure": azure.whole}
 COMMANDS = {
     "aws": "aws s3api delete-bucket-lifecycle --bucket {}",
@@ -26,18 +34,20 @@ pytestmark = pytest.mark.parametrize("cloud", RUNS)
 
 
 @functools.cache
-def resources(cloud: str) -> list[dict[str, Any]]:
+def resources(cloud: str, *, expire: bool) -> list[dict[str, Any]]:
+    config = parse(changed("retention.backupDays", 60, DOCUMENTS[cloud]))
+    made = run(lambda: deploy(config), **LOOKUPS[cloud]) if expire else RUNS[cloud]()
     return [
         {"id": r.inputs.get("bucket") or r.inputs.get("name"), "type": r.type, "inputs": r.inputs,
          "protect": r.protect}
-        for r in RUNS[cloud]().resources
+        for r in made.resources
     ]  # fmt: skip
 
 
-def stake_of(cloud: str, *backups: dict[str, Any]) -> AtStake:
+def stake_of(cloud: str, *backups: dict[str, Any], expire: bool = True) -> AtStake:
     warehouses = [{"metadata": {"name": name}} for name in ("lake", "pond")]
     cluster = SimpleNamespace(list=lambda kind, _: list(backups) if kind is BACKUP else warehouses)
-    state = {"resources": resources(cloud)}
+    state = {"resources": resources(cloud, expire=expire)}
     return data_of(SimpleNamespace(state=lambda: state, cluster=lambda: cluster))
 
 
@@ -66,6 +76,12 @@ def test_a_backup_expires_with_the_full_backup_that_it_builds_on(cloud: str) -> 
     ) in shown
     assert "Warehouse pond has no backup." in shown
     assert ONLY_BACKUPS in shown
+
+
+def test_by_default_the_bucket_never_deletes_a_last_backup(cloud: str) -> None:
+    stake = stake_of(cloud, backup(cloud, 1), expire=False)
+    assert backup_bucket(cloud) not in {each.bucket for each in stake.expiries}
+    assert "03:00 UTC. It stays in bucket" in "\n".join(lines(stake))
 
 
 def test_each_expiry_is_named_with_the_command_that_ends_it(cloud: str) -> None:

@@ -25,10 +25,10 @@ CHANGES: dict[str, tuple[Document, Document, tuple[Any, ...]]] = {
     "the longest retention": (DAILY, {"backupRetentionPeriodInHours": 1080}, (24, 1080, None)),
     "a start time": (DAILY, {"backupStartTime": "03:00"}, (24, 24, "03:00")),
     "a start time resets another period": (
-        {"periodHours": 12}, {"backupStartTime": "03:00"}, (24, 24, "03:00"),
+        {"periodHours": 12}, {"backupStartTime": "03:00"}, (24, 168, "03:00"),
     ),
     "a start time keeps every other day": (
-        {"periodHours": 48}, {"backupStartTime": "03:00"}, (48, 24, "03:00"),
+        {"periodHours": 48}, {"backupStartTime": "03:00"}, (48, 168, "03:00"),
     ),
     "null resets": (
         {"periodHours": 48, "retentionHours": 72, "startTime": "03:00"},
@@ -37,7 +37,7 @@ CHANGES: dict[str, tuple[Document, Document, tuple[Any, ...]]] = {
             "backupRetentionPeriodInHours": None,
             "backupStartTime": None,
         },
-        (24, 24, None),
+        (1, 168, None),
     ),
 }  # fmt: skip
 
@@ -62,8 +62,8 @@ def test_the_schedule_and_backups_of_a_service(cluster_api: Api) -> None:
     cluster: Any = paths["cluster"]
     client, path = cluster_api.client, paths["primary"]
     assert client.get(f"{path}/backupConfiguration").json()["result"] == {
-        "backupPeriodInHours": 24,
-        "backupRetentionPeriodInHours": 24,
+        "backupPeriodInHours": 1,
+        "backupRetentionPeriodInHours": 168,
     }
     wanted = {
         "backupPeriodInHours": None,
@@ -79,7 +79,7 @@ def test_the_schedule_and_backups_of_a_service(cluster_api: Api) -> None:
     stored = cluster.get(WAREHOUSE, "ledger", "clickhouse")["spec"]["backup"]
     assert stored == {
         "enabled": True,
-        "periodHours": 24,
+        "periodHours": 1,
         "retentionHours": 1080,
         "startTime": "03:00",
     }
@@ -87,7 +87,7 @@ def test_the_schedule_and_backups_of_a_service(cluster_api: Api) -> None:
         [activity] = session.query(Activity).all()
     assert activity.type == "service_update_backup_configuration"
     assert activity.before == {
-        "backupPeriodInHours": 24, "backupRetentionPeriodInHours": 24, "backupStartTime": None,
+        "backupPeriodInHours": 1, "backupRetentionPeriodInHours": 168, "backupStartTime": None,
     }  # fmt: skip
 
     made = client.post(f"{path}/backups").json()["result"]
@@ -124,7 +124,7 @@ def test_backups_can_be_started_in_the_same_second(cluster_api: Api) -> None:
 def test_what_a_schedule_cannot_be(cluster_api: Api) -> None:
     paths = create_warehouse(cluster_api, "journal")
     for body, text in (
-        ({"backupPeriodInHours": 7}, "backupPeriodInHours: 7 is not valid: must be one of 6, 8,"),
+        ({"backupPeriodInHours": 7}, "backupPeriodInHours: 7 is not valid: must be one of 1, 2,"),
         ({"backupRetentionPeriodInHours": 30}, "must be a multiple of 24 from 24 to 1080"),
         ({"backupStartTime": "02:30"}, "must be a valid time (HH:00)"),
     ):

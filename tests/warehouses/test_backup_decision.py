@@ -10,6 +10,7 @@ from clickhouse_byoc.contract.backup import (
     RequestedType,
 )
 from clickhouse_byoc.contract.backup_plan import BackupPlan
+from clickhouse_byoc.contract.limits import PERIOD_HOURS
 from clickhouse_byoc.warehouses.backups.chain import choose_base
 from clickhouse_byoc.warehouses.backups.decision import (
     BackupAction,
@@ -30,7 +31,7 @@ from tests.warehouses.backup_samples import (
 )
 
 CALM = BackupsSeen(
-    plan=BackupPlan(),
+    plan=BackupPlan(period_hours=24, retention_hours=24),
     made_at=NOW - HOUR / 2,
     place=PLACE,
     backups=(),
@@ -274,7 +275,7 @@ BASES: dict[str, tuple[Backup, list[Backup], str]] = {
     "on the newest": (WAITING, [OLD, NEW], "new"),
     "on an increment": (WAITING, [NEW, CHILD], "child"),
     "full by wish": (replace(WAITING, requested_type=RequestedType.FULL), [NEW], ""),
-    "the chain is as long as it may be": (WAITING, LONG, ""),
+    "the chain is as long as it may be": (WAITING, LONG, "b1"),
     "the chain may grow by one": (WAITING, LONG[:-1], f"b{LIMITS.longest_chain - 1}"),
     "the full one is a week old": (WAITING, [done("new", 24 * 7)], ""),
     "the increment is young, its base is not": (
@@ -297,3 +298,16 @@ BASES: dict[str, tuple[Backup, list[Backup], str]] = {
 def test_base(backup: Backup, others: list[Backup], base: str) -> None:
     found = choose_base(backup, others, PLACE, LIMITS, NOW)
     assert (found.name if found else "") == base
+
+
+@pytest.mark.parametrize("period_hours", PERIOD_HOURS)
+def test_any_schedule_needs_one_full_backup_a_week_and_no_long_chain(period_hours: int) -> None:
+    made: list[Backup] = []
+    for hour in range(0, 7 * 24 - 1, period_hours):
+        base = choose_base(WAITING, made, PLACE, LIMITS, NOW + hour * HOUR)
+        name, chain = (base.name, base.chain + 1) if base else ("", 1)
+        made.append(done(f"b{hour}", -hour, base=name, chain=chain))
+    by_name = {each.name: each for each in made}
+    gaps = [each.created_at - by_name[each.base].created_at for each in made[1:]]
+    assert max(each.chain for each in made) <= LIMITS.longest_chain
+    assert sum(gaps, HOUR) <= 2 * 7 * 24 * HOUR, "what an hour adds is written at most twice"

@@ -10,7 +10,7 @@ from clickhouse_byoc.contract.limits import PERIOD_HOURS
 from clickhouse_byoc.warehouses.backups.schedule import next_due
 from tests.warehouses.backup_samples import WAITING, scheduled
 
-DAILY = BackupPlan()
+DAILY = BackupPlan(period_hours=24)
 EVERY_SIX = BackupPlan(period_hours=6)
 AT_THREE = BackupPlan(start_hour=3)
 

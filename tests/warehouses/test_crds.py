@@ -2,8 +2,11 @@ import json
 from typing import Any
 
 import pytest
+from lightkube.resources.apiextensions_v1 import CustomResourceDefinition
+from lightkube.types import PatchType
 
 from clickhouse_byoc.contract.crds import crd_documents
+from clickhouse_byoc.contract.limits import DEFAULT_PERIOD_HOURS, DEFAULT_RETENTION_HOURS
 from clickhouse_byoc.controller.kubernetes.client import (
     BACKUP,
     SERVICE,
@@ -11,6 +14,9 @@ from clickhouse_byoc.controller.kubernetes.client import (
     KubeClient,
     KubeError,
 )
+from clickhouse_byoc.operations.cluster import WAREHOUSE as WAREHOUSE_KIND
+from tests.cli.play import play_on
+from tests.waiting import wait_for
 from tests.warehouses import documents
 from tests.warehouses.documents import PRIMARY, READER, changed
 
@@ -255,5 +261,39 @@ def test_an_empty_warehouse_gets_the_defaults(kube: KubeClient, made: dict[str, 
     assert found["spec"]["storageProfile"] == "replicated"
     assert found["spec"]["keeper"]["replicas"] == 3
     assert found["spec"]["dataRetention"] == "retain"
-    daily = {"enabled": True, "periodHours": 24, "retentionHours": 24}
-    assert found["spec"]["backup"] == daily
+    assert found["spec"]["backup"] == {"enabled": True, "periodHours": 1, "retentionHours": 168}
+
+
+@pytest.mark.cluster
+def test_a_warehouse_keeps_the_backup_defaults_of_the_release_that_created_it(kube_api) -> None:
+    play = play_on(kube_api)
+    [crd] = (each for each in crd_documents() if each["spec"]["names"]["kind"] == "Warehouse")
+    path = "/spec/versions/0/schema/openAPIV3Schema/properties/spec/properties/backup/properties"
+    resource: Any = WAREHOUSE_KIND.resource()
+
+    def plan_of(document: Any) -> list[int]:
+        return [document["spec"]["backup"][key] for key in ("periodHours", "retentionHours")]
+
+    def install_defaults(*hours: int) -> None:
+        changes = [
+            {"op": "replace", "path": f"{path}/{key}/default", "value": value}
+            for key, value in zip(("periodHours", "retentionHours"), hours, strict=True)
+        ]
+        name = crd["metadata"]["name"]
+        play.client.patch(CustomResourceDefinition, name, changes, patch_type=PatchType.JSON)
+        new = resource(metadata={"name": "new", "namespace": "clickhouse"}, spec={})
+        wait_for(
+            lambda: plan_of(play.client.create(new, dry_run=True)) == list(hours),
+            within_s=20,
+            what="the defaults",
+        )
+
+    old = resource(metadata={"name": "old", "namespace": "clickhouse"}, spec={"disk": "volume"})
+    try:
+        install_defaults(24, 24)
+        play.client.apply(old)
+    finally:
+        install_defaults(DEFAULT_PERIOD_HOURS, DEFAULT_RETENTION_HOURS)
+    old["spec"]["channel"] = "slow"
+    assert plan_of(play.client.apply(old)) == [24, 24], "Pulumi applies on the server's side too"
+    play.client.delete(resource, "old", namespace="clickhouse")

@@ -9,6 +9,7 @@ import typer
 
 from clickhouse_byoc.cli.backups import restoring as backup_restoring
 from clickhouse_byoc.cli.backups import table_restores
+from clickhouse_byoc.cli.backups.schedule import schedule
 from clickhouse_byoc.cli.backups.trust_policy import trust_policy
 from clickhouse_byoc.cli.deployments.options import YesOption
 from clickhouse_byoc.cli.options import JsonOption, NamespaceOption, TimeoutOption, WaitOption
@@ -74,12 +75,15 @@ def list_backups(
     warehouse: Annotated[
         str | None, typer.Argument(metavar="[WAREHOUSE]", help="Only backups of this warehouse.")
     ] = None,
+    everything: Annotated[
+        bool, typer.Option("--all", help="List every scheduled backup. --json always does.")
+    ] = False,
     stack: StackOption = None,
     namespace: NamespaceOption = NAMESPACE,
     as_json: JsonOption = False,
 ) -> None:
-    """List backups, newest first."""
-    from clickhouse_byoc.cli.backups.tables import print_backups
+    """List backups, newest first. Of the older scheduled ones, it shows the last of each day."""
+    from clickhouse_byoc.cli.backups.tables import print_backups, select_notable
     from clickhouse_byoc.cli.connection import backups_of
 
     backups = backups_of(stack, namespace)
@@ -89,7 +93,10 @@ def list_backups(
     if as_json:
         print_json(found)
     elif found:
-        print_backups(found)
+        shown = found if everything else select_notable(found)
+        print_backups(shown)
+        if len(shown) < len(found):
+            say(f"--all shows {len(found) - len(shown)} more.")
     else:
         say("No backups" + (f" of {warehouse}" if warehouse else "") + f" in {namespace}.")
 
@@ -146,6 +153,7 @@ def delete(
     print_line(f"{name} was deleted." if wait else f"{name} is being deleted.")
 
 
+app.command()(schedule)
 app.command()(backup_restoring.restore)
 app.command()(table_restores.restore_table)
 app.command()(table_restores.restore_database)

@@ -26,7 +26,9 @@ if TYPE_CHECKING:
 
 BackupOption = Annotated[
     str | None,
-    typer.Option("--backup", metavar="NAME", help="Backup to read. Default: the newest."),
+    typer.Option(
+        "--backup", metavar="NAME", help="Backup to read. Default: the newest with its rows."
+    ),
 ]
 NewNameOption = Annotated[
     str | None, typer.Option("--as", metavar="NAME", help="Restore it under this name.")
@@ -142,7 +144,7 @@ def start(
     say(f"Restoring {request.source} as {request.target} from backup {backup.name}{when}.")
     if backup.phase != "Done":
         say(f"That backup is incomplete: {backup.message}.")
-    if not name and (newer := restores.backups.describe_newer(warehouse, at)):
+    if not name and (newer := restores.describe_newer(warehouse, backup, at)):
         say(newer)
     return state
 

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Sequence
-from datetime import datetime
+from datetime import date, datetime
 
 from clickhouse_byoc.cli.output import (
     age,
@@ -18,6 +19,8 @@ from clickhouse_byoc.contract.backup import Protections
 from clickhouse_byoc.contract.documents import UNKNOWN
 from clickhouse_byoc.operations.backups.view import BackupView, RestoreView, format_bytes
 from clickhouse_byoc.operations.services.allowlist import shown_networks
+
+MAX_RECENT_BACKUPS = 8
 
 
 def print_backups(backups: Sequence[BackupView]) -> None:
@@ -41,6 +44,23 @@ def print_backups(backups: Sequence[BackupView]) -> None:
     )
     for each in (each for each in backups if each.expires_soon):
         say(f"The bucket deletes backup {each.name} from {time_text(each.bucket_expires_at)}.")
+
+
+def select_notable(backups: Sequence[BackupView]) -> list[BackupView]:
+    """Leaves out most of the hourly backups that went well. The newest must come first."""
+    recent: Counter[str] = Counter()
+    days: set[tuple[str, date]] = set()
+    notable = []
+    for each in backups:
+        is_usual = each.trigger == "schedule" and each.phase == "Done" and not each.expires_soon
+        if is_usual and each.created_at:
+            recent[each.warehouse] += 1
+            day = (each.warehouse, each.created_at.date())
+            if recent[each.warehouse] > MAX_RECENT_BACKUPS and day in days:
+                continue
+            days.add(day)
+        notable.append(each)
+    return notable
 
 
 def print_backup(view: BackupView) -> None:
@@ -83,8 +103,10 @@ def print_backup(view: BackupView) -> None:
                 for t in view.tables
             ],
         )
-    else:
+    elif not view.trimmed_tables:
         print_line("no table statistics")
+    if view.trimmed_tables:
+        print_line(f"{view.trimmed_tables} tables that the next backup has too are not listed")
     if view.tables_omitted > 0:
         print_line(f"and {view.tables_omitted} without statistics")
 

@@ -9,6 +9,7 @@ import typer
 from clickhouse_byoc.cli.deployments.deploy import conclude, failure_document, show
 from clickhouse_byoc.cli.deployments.options import AllOption, JsonOption, ParallelOption, YesOption
 from clickhouse_byoc.cli.errors import EXIT_FAILED
+from clickhouse_byoc.cli.options import LastBackupOption
 from clickhouse_byoc.cli.output import print_json, print_line, say
 from clickhouse_byoc.cli.stack import StackOption
 from clickhouse_byoc.operations.deployments.events import Change
@@ -33,6 +34,7 @@ def destroy(
     stack: StackOption = None,
     yes: YesOption = False,
     delete_data: DataOption = None,
+    last_backup: LastBackupOption = True,
     as_json: JsonOption = False,
     everything: AllOption = False,
     parallel: ParallelOption = None,
@@ -49,7 +51,7 @@ def destroy(
     from clickhouse_byoc.cli.deployments.terminal import Terminal
     from clickhouse_byoc.cli.stack import choose
     from clickhouse_byoc.operations.deployments import removal
-    from clickhouse_byoc.operations.deployments.data_at_stake import remainder_lines
+    from clickhouse_byoc.operations.deployments.data_at_stake import AtStake, remainder_lines
     from clickhouse_byoc.operations.deployments.runs import Options
 
     if not yes:
@@ -71,8 +73,15 @@ def destroy(
                 show(plan, usual=None if everything else Change.DELETE, as_json=as_json)
                 confirm_by_name(f"This deletes the deployment {name}.", name)
             data.ask()
-        done = removal.destroy(deployment, options, terminal)
-    for line in remainder_lines(stake) if stake.guarded else ():
+        found: list[AtStake] = []
+        done = removal.destroy(
+            deployment,
+            options,
+            terminal,
+            last_backup=last_backup,
+            after_services=lambda: found.append(removal.with_last_backups(stake, deployment)),
+        )
+    for line in remainder_lines(found[0] if found else stake) if stake.guarded else ():
         say(line)
     if not report_leftovers(deployment, done, as_json=as_json):
         raise typer.Exit(EXIT_FAILED)

@@ -13,6 +13,7 @@ from clickhouse_byoc.cli.options import (
     CopyTimeoutOption,
     DryRunOption,
     JsonOption,
+    LastBackupOption,
     MaxMemoryOption,
     MemoryOption,
     MinMemoryOption,
@@ -259,6 +260,7 @@ def rename(
 def delete(
     name: NameArgument,
     yes: YesOption = False,
+    last_backup: LastBackupOption = True,
     stack: StackOption = None,
     namespace: NamespaceOption = NAMESPACE,
     wait: WaitOption = True,
@@ -268,7 +270,7 @@ def delete(
     """Delete a service. Deleting the primary may delete the data, depending on the warehouse."""
     from clickhouse_byoc.cli.confirmation import confirm_by_name, require_terminal
     from clickhouse_byoc.cli.connection import services_of
-    from clickhouse_byoc.operations.services.state import is_deleted
+    from clickhouse_byoc.operations.services.state import is_deleted, is_deleted_after_backup
 
     if not yes:
         require_terminal("byoc service delete")
@@ -277,9 +279,11 @@ def delete(
     if not yes:
         services.refuse_with_secondaries(name)
         what = f"This deletes the {view.role} service {name} of warehouse {view.warehouse}"
-        confirm_by_name(f"{what}: {services.data_after_deletion(view)}", name)
-    services.delete(name)
-    finish(services, name, is_deleted if wait else None, timeout, as_json=as_json)
+        fate = services.data_after_deletion(view, last_backup=last_backup)
+        confirm_by_name(f"{what}: {fate}", name)
+    services.delete(name, last_backup=last_backup)
+    is_gone = is_deleted_after_backup if last_backup else is_deleted
+    finish(services, name, is_gone if wait else None, timeout, as_json=as_json)
 
 
 def say_duration(duration: Duration | None) -> None:

@@ -9,7 +9,7 @@ from clickhouse_byoc.clouds.object_store import ObjectStore
 from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.contract.backup import Backup, TableFigures
 from clickhouse_byoc.contract.backup_plan import Place
-from clickhouse_byoc.contract.model import Warehouse
+from clickhouse_byoc.contract.model import Service, Warehouse
 from clickhouse_byoc.contract.restore import Restore
 from clickhouse_byoc.controller.backups.metrics import BackupMetrics
 from clickhouse_byoc.controller.cluster import Key, Login, Peer
@@ -41,6 +41,8 @@ class BackupObjects(Protocol):
     def backups_of(self, warehouse: Key) -> Sequence[Backup]: ...
 
     def create(self, warehouse: str, namespace: str, due: datetime) -> None: ...
+
+    def create_last(self, primary: Service) -> None: ...
 
     def create_found(self, backup: Backup) -> Backup:
         """Creates the object of a backup in the bucket, or completes one that has no status."""
@@ -196,6 +198,8 @@ class BackupTools:
     limits: BackupLimits = field(default_factory=BackupLimits)
     checked_at: dict[Key, dict[str, datetime]] = field(default_factory=dict)
     """When the bucket was last asked for each backup, by warehouse and UID."""
+    folders_to_erase: dict[str, list[str]] = field(default_factory=dict)
+    """By the UID of a warehouse. Listing an erased folder again can take many passes."""
 
 
 def keys_of(tools: BackupTools, namespace: str, place: Place) -> Mapping[str, str]:

@@ -5,7 +5,7 @@ from dataclasses import dataclass
 
 import structlog
 
-from clickhouse_byoc.contract.backup import Backup, BackupReason
+from clickhouse_byoc.contract.backup import Backup, BackupReason, TableFigures
 from clickhouse_byoc.contract.backup_plan import Place
 from clickhouse_byoc.controller.backups.interfaces import BackupTools, keys_of
 from clickhouse_byoc.controller.cluster import Cluster, Key
@@ -16,6 +16,7 @@ from clickhouse_byoc.warehouses.backups.bucket_record import (
     is_foreign,
     record_of,
     recorded_backup,
+    recorded_tables,
     unknown_folders,
     with_free_name,
 )
@@ -79,3 +80,18 @@ class BackupRecords:
         )
         log.info("backup found", backup=f"{self.namespace}/{created.name}", folder=backup.folder)
         objects.announce(created, BackupReason.FOUND.value, message, warning=True)
+
+
+def all_statistics(backup: Backup, tools: BackupTools) -> tuple[TableFigures, ...]:
+    """Returns the statistics of a backup's tables, also those that its status no longer has."""
+    if not backup.trimmed_tables or backup.place is None:
+        return backup.tables
+    keys, path = keys_of(tools, backup.namespace, backup.place), f"{backup.folder}/{RECORD}"
+    if not 0 < (tools.store.size(backup.place, keys, path) or 0) <= MAX_RECORD_BYTES:
+        log.warning("no record of a backup, so fewer tables are compared", backup=backup.name)
+        return backup.tables
+    try:
+        return recorded_tables(b"".join(tools.store.read(backup.place, keys, path)))
+    except RecordError as error:
+        log.warning("ignoring the record of a backup", backup=backup.name, why=str(error))
+        return backup.tables

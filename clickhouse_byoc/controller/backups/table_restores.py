@@ -20,6 +20,7 @@ from clickhouse_byoc.contract.table_restore import (
 )
 from clickhouse_byoc.controller.backups.files import BackupFiles
 from clickhouse_byoc.controller.backups.interfaces import BackupTools, RefusedError, keys_of
+from clickhouse_byoc.controller.backups.records import all_statistics
 from clickhouse_byoc.controller.backups.table_steps import Source, TableSteps
 from clickhouse_byoc.controller.clickhouse.backups import first_line
 from clickhouse_byoc.controller.clickhouse.sql_client import Sql
@@ -129,7 +130,8 @@ class TableRestores:
         keys = keys_of(self.tools, self.namespace, chosen.place)
         files = BackupFiles(store=self.tools.store, place=chosen.place, keys=keys, path=chosen.path)
         backup = next(each for each in backups if each.name == name)
-        return Source(files=files, figures=backup.tables, not_included=backup.not_included)
+        figures = all_statistics(backup, self.tools)
+        return Source(files=files, figures=figures, not_included=backup.not_included)
 
 
 def waiting(state: TableRestore, obstacle: str) -> TableRestore:

@@ -21,6 +21,10 @@ from clickhouse_byoc.warehouses.server.storage_profiles import PROFILES
 WATCHED_PHASES = (Phase.RUNNING, Phase.QUIESCING, Phase.STOPPING)
 FINAL_STATES = (State.DONE, State.FAILED)
 NEVER = timedelta(0)
+CHANGE_WINDOW = timedelta(days=7)
+"""How far back a primary that falls asleep looks for its last write."""
+CHANGE_MARGIN = timedelta(minutes=1)
+"""Covers the duration of a pass, and rows that reach the table after their insert has ended."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -35,6 +39,8 @@ class IdleChecker:
     reported: Reported
     now: datetime
     pipe_running: bool = False
+    is_backed_up: bool = False
+    """The backup that woke the service has ended, and no other backup or restore needs it."""
 
     def rest(
         self,
@@ -48,15 +54,32 @@ class IdleChecker:
         since = reported.status.since or self.now
         waking = reported.phase is Phase.WAKING
         awake, untouched, users = self.reason(memory, replicas, addresses)
+        unchanged_since = memory.unchanged_since if untouched else None
+        if service.is_primary and awake is None and not (memory.sleep or unchanged_since):
+            unchanged_since = self.find_last_change(replicas, addresses)
         return Rest(
             memory=memory,
             awake=awake,
-            untouched=untouched,
+            unchanged_since=unchanged_since,
             users=users,
             called=memory.called(service.requests),
             primary_asleep=not service.is_primary and self.needs_live_peer and not primary_serves,
             waking_for=self.now - since if waking else NEVER,
         )
+
+    def find_last_change(
+        self, replicas: Sequence[ReplicaSeen], addresses: Mapping[str, str]
+    ) -> datetime | None:
+        """Returns a time after the last write, so that mere reads cause no wake-up for a backup.
+        Quiescing has flushed the logs. A new replica may lack those of the one that it replaced."""
+        if self.login is None or not all(replica.quieted for replica in replicas):
+            return None
+        moments = [replica.admitted_at or self.now for replica in replicas]
+        for replica in replicas:
+            peer = Peer(rid=replica.rid, service=self.service.name, address=addresses[replica.rid])
+            unchanged = self.databases.unchanged_for(self.login, peer, CHANGE_WINDOW)
+            moments.append(self.now - max(unchanged - CHANGE_MARGIN, NEVER))
+        return max(moments, default=None)
 
     @property
     def needs_live_peer(self) -> bool:
@@ -83,6 +106,8 @@ class IdleChecker:
         told = self.with_replicas(own, known, memory.called_at)
         quiet = all(one.quiet_for is None or one.quiet_for > within for one in known)
         untouched = memory.woken_for_backup and quiet
+        if untouched and self.is_backed_up and self.woken_for(memory) < self.window:
+            told = replace(told, asked_to_sleep_at=self.now)
         return stays_awake(told, self.now, primary_sleeps_alone=alone), untouched, users
 
     def woken_for(self, memory: IdleMemory) -> timedelta:
@@ -157,6 +182,12 @@ def replica_activity(sql: Sql, login: Login, peer: Peer, within: timedelta) -> R
         merges=row["merges"] + row["mutations"],
         users=frozenset((*row["recent_users"], *row["running_users"])),
     )
+
+
+def unchanged_for(sql: Sql, login: Login, peer: Peer, within: timedelta) -> timedelta:
+    with unrestricted_view(sql, login, peer.address):
+        [row] = sql.rows(login, peer.address, idle_statements.last_change(within))
+    return timedelta(seconds=row["unchanged_s"])
 
 
 def quiesce_replica(sql: Sql, login: Login, peer: Peer) -> None:

@@ -11,10 +11,11 @@ from clickhouse_byoc.contract.backup_record import (
     backup_from,
     backup_status,
     deletion_request,
+    last_backup,
     scheduled_backup,
 )
 from clickhouse_byoc.contract.documents import Document
-from clickhouse_byoc.contract.model import Deployment, Warehouse
+from clickhouse_byoc.contract.model import Deployment, Service, Warehouse
 from clickhouse_byoc.contract.names import FINALIZER, WAKE
 from clickhouse_byoc.contract.objects import warehouse_from
 from clickhouse_byoc.contract.restore import RestorePhase
@@ -74,6 +75,9 @@ class KubeBackups:
 
     def create(self, warehouse: str, namespace: str, due: datetime) -> None:
         self.kube.create(scheduled_backup(warehouse, namespace, due))
+
+    def create_last(self, primary: Service) -> None:
+        self.kube.create(last_backup(primary.warehouse, primary.namespace, primary.uid))
 
     def create_found(self, backup: Backup) -> Backup:
         existing = self.kube.find(BACKUP, backup.namespace, backup.name)

@@ -10,6 +10,7 @@ from clickhouse_byoc.contract.names import (
     PIPE_LABEL,
     RECOVER_KEEPER,
     SERVICE_LABEL,
+    SKIP_LAST_BACKUP,
     SLEEP,
     SYSTEM_NAMESPACE,
     WAKE,
@@ -162,6 +163,7 @@ def user_fields(document: ReadOnlyDocument) -> object:
         asked.get(WAKE),
         asked.get(SLEEP),
         asked.get(DISCARD),
+        asked.get(SKIP_LAST_BACKUP),
         asked.get(ACTIVATE),
         asked.get(RECOVER_KEEPER),
     )

@@ -23,6 +23,7 @@ from clickhouse_byoc.warehouses.backups.decision import (
     running_backup,
 )
 from clickhouse_byoc.warehouses.backups.storage import backup_place
+from clickhouse_byoc.warehouses.lifecycle.last_backup import wants_last_backup
 from clickhouse_byoc.warehouses.lifecycle.status import ReportedWarehouse
 
 
@@ -54,12 +55,17 @@ def observe_backups(
 ) -> BackupsPass:
     cluster = world.cluster
     warehouse, reported = found if found else (None, None)
-    there = warehouse if warehouse is not None and not warehouse.deleting else None
     siblings = cluster.services_of(key)
     primary = next((s for s in siblings if s.is_primary), None)
+    is_ending = bool(primary and warehouse and wants_last_backup(primary, warehouse))
+    there = warehouse if warehouse is not None and (is_ending or not warehouse.deleting) else None
+    peers = running_writers(siblings, world) if is_ending else cluster.peers(siblings)
+    may_write = primary is not None and (is_ending or not primary.deleting)
     observed = {one.seen.rid: one for one in cluster.observe(primary)} if primary else {}
     login = cluster.login(there) if there else None
     deployment, plan = cluster.deployment(), there.backup if there else None
+    if plan and primary and any(each.last_of == primary.uid for each in backups):
+        plan = replace(plan, enabled=False)
     place = backup_place(deployment, there) if there else None
     seen = BackupsSeen(
         plan=plan,
@@ -67,7 +73,8 @@ def observe_backups(
         place=place,
         expiry=expiry_of(place.bucket, deployment.backup_expiry_days, plan) if place else None,
         backups=backups,
-        serving=serving_replicas(primary, world) if there and login else (),
+        serving=tuple(sorted(p.rid for p in peers if p.rid in observed and may_write and login)),
+        stopped=primary is not None and primary.stop_wanted,
         sleeping=sleep_state(primary, siblings, world),
         restoring=world.backups.objects.backups_in_use(key.namespace),
         lost_since=there.loss.since if there else None,
@@ -80,7 +87,7 @@ def observe_backups(
         reported=reported,
         login=login,
         addresses={rid: one.address for rid, one in observed.items() if is_reachable(one)},
-        peers=cluster.peers(siblings) if there else (),
+        peers=peers if there else (),
         find_keeper=lambda: keeper_of(there, world) if there else None,
     )
 
@@ -90,10 +97,15 @@ def keeper_of(warehouse: Warehouse, world: World) -> str | None:
     return serving_address(warehouse, observed)
 
 
-def serving_replicas(primary: Service | None, world: World) -> tuple[str, ...]:
-    if primary is None or primary.deleting:
-        return ()
-    return tuple(sorted(peer.rid for peer in world.cluster.peers([primary])))
+def running_writers(services: Sequence[Service], world: World) -> list[Peer]:
+    """Returns the replicas that take part in a last backup. They no longer have clients."""
+    return [
+        Peer(rid=one.seen.rid, service=service.name, address=one.address)
+        for service in services
+        if not service.read_only
+        for one in world.cluster.observe(service)
+        if is_reachable(one) and one.seen.holds_data and not one.seen.withdrawn
+    ]
 
 
 def sleep_state(

@@ -7,6 +7,7 @@ import structlog
 
 from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.contract.backup import MAX_MISSING_ENTRIES, Backup, BackupReason
+from clickhouse_byoc.contract.backup_plan import DAY
 from clickhouse_byoc.contract.model import Warehouse
 from clickhouse_byoc.contract.schemas.records import write
 from clickhouse_byoc.contract.timestamps import format_timestamp
@@ -39,6 +40,7 @@ from clickhouse_byoc.warehouses.backups.decision import (
     running_backup,
 )
 from clickhouse_byoc.warehouses.backups.summary import WARNING_REASONS, summary
+from clickhouse_byoc.warehouses.backups.trimming import trimmed_backups
 from clickhouse_byoc.warehouses.lifecycle.status import would_change
 from clickhouse_byoc.warehouses.loss.consequences import missing_from_backups
 
@@ -79,6 +81,8 @@ def reconcile_backups(key: Key, world: World) -> timedelta | None:
     apply_patches(step, view, tools, now)
     report_backups(view, key, world, now)
     record_backups(backups, records)
+    for backup in () if step.acts else trimmed_backups(backups, now):
+        tools.objects.report(backup)
     if step.acts and step.action not in DELAYED_RECHECK_ACTIONS:
         return NOW
     return step.look_again
@@ -267,7 +271,8 @@ def report_backups(view: BackupsPass, key: Key, world: World, now: datetime) -> 
     made_at = seen.made_at if plan and seen.place else None
     good = replace(seen, backups=tuple(b for b in seen.backups if b.good and not b.expires_soon))
     whole_at = now if is_covered(good) else None
-    period = plan.period if plan else None
+    # No backup starts a stopped primary, so a night's stop must not count as missed backups.
+    period = max(plan.period, DAY if seen.stopped else plan.period) if plan else None
     world.backups.metrics.update(key.name, made_at, period, seen.backups, whole_at)
     world.backups.metrics.update_incomplete(key.name, seen.backups if warehouse else ())
     world.backups.metrics.update_expiring(key.name, seen.backups)

@@ -28,8 +28,10 @@ def erase_data(warehouse: Warehouse, deployment: Deployment, world: World) -> bo
     if warehouse.retention is not Retention.DELETE or not uses_bucket(warehouse) or not bucket:
         return True
     place, since = Place(bucket=bucket, prefix=f"{warehouse.prefix}/"), warehouse.erase_refused_at
+    left = world.backups.folders_to_erase.setdefault(warehouse.uid, list(FOLDERS))
     try:
-        erased = all(world.backups.store.erase(place, {}, folder) for folder in FOLDERS)
+        while left and world.backups.store.erase(place, {}, left[0]):
+            left.pop(0)
     except StoreError as error:
         now = world.clock()
         if warehouse.scratch or (since and now - since >= REFUSAL_TIMEOUT):
@@ -41,4 +43,6 @@ def erase_data(warehouse: Warehouse, deployment: Deployment, world: World) -> bo
         raise
     if since:
         world.cluster.report(warehouse, {"eraseRefusedAt": None})
-    return erased
+    if not left:
+        del world.backups.folders_to_erase[warehouse.uid]
+    return not left

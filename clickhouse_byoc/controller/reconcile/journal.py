@@ -42,6 +42,7 @@ WARNING_REASONS = frozenset(
         Reason.MEMBER_LOST,
         Reason.VOLUME_LOST,
         Reason.PARTS_NOT_PROVEN,
+        Reason.LAST_BACKUP_FAILED,
         Reason.DETACHED_DATA,
         Reason.INVALID_CONFIG,
         Reason.IMAGE_PULL,

@@ -29,7 +29,7 @@ NOT_WITHDRAWN = {names.WITHDRAWN_AT: None, names.REVIEW_SINCE: None}
 def take_step(step: Step, context: StepContext) -> None:
     cluster, service = context.cluster, context.service
     match step.action:
-        case Action.WAIT | Action.ABORT:
+        case Action.WAIT | Action.ABORT | Action.BACK_UP:
             return
         case Action.ADD_FINALIZER:
             cluster.set_finalizer(service, present=True)

@@ -20,6 +20,7 @@ from clickhouse_byoc.contract.restore import (
 )
 from clickhouse_byoc.contract.service_status import ServiceStatus
 from clickhouse_byoc.controller.backups.interfaces import BackupTools, RefusedError, keys_of
+from clickhouse_byoc.controller.backups.records import all_statistics
 from clickhouse_byoc.controller.cluster import Key, Login, Peer
 from clickhouse_byoc.controller.reconcile.restore_sending import RestoreSender
 from clickhouse_byoc.controller.reconcile.service import NOW, World
@@ -257,9 +258,10 @@ def compare_with_backup(
     tools = world.backups
     names = (*restore.databases, *restore.local_databases)
     source = next((b for b in view.backups if b.name == restore.backup), None)
+    saved = all_statistics(source, tools) if source else ()
     found = tools.sql.figures(login, peer, names, None) if source and source.counted else None
     tools.sql.hold(login, view.everywhere, held=False)
-    seen = compare(source.tables, found) if source and found is not None else Comparison()
+    seen = compare(saved, found) if source and found is not None else Comparison()
     count = seen.equal + len(seen.differing)
     ended = replace(restore, tables=count).with_differing(seen.differing)
     if restore.differing:
@@ -275,7 +277,7 @@ def compare_with_backup(
         return ended.because(RestoreReason.DIFFERENT, text)
     matching = "1 table matches" if count == 1 else f"{count} tables match"
     text = f"{matching} the rows and checksums in the backup"
-    if not source.tables:
+    if not saved:
         text = "the backup has no rows to compare"
     if seen.written:
         text += f"; not compared because they have changed since: {', '.join(seen.written)}"

@@ -57,6 +57,12 @@ from clickhouse_byoc.warehouses.lifecycle.idle_state import (
     falling_asleep,
     with_sleep_request,
 )
+from clickhouse_byoc.warehouses.lifecycle.last_backup import (
+    OwedBackup,
+    last_backup_conditions,
+    owed_backup,
+    wants_last_backup,
+)
 from clickhouse_byoc.warehouses.lifecycle.maintenance import (
     release_conditions,
     with_quorum_if_due,
@@ -163,6 +169,8 @@ def reconcile_service(key: Key, world: World) -> timedelta | None:
         report(view, decision, placement, reported, world, now)
         withdraw_rejected_stop(view.seen, world.cluster)
         world.journal.step(service, decision.step, decision.op)
+        if decision.step.action is Action.BACK_UP:
+            world.backups.objects.create_last(service)
         take_step(decision.step, context)
     except ClusterError as error:
         world.journal.report_failure(service, error)
@@ -249,6 +257,7 @@ def observe_service(
         warehouse=warehouse,
         secondaries=len(secondaries),
         pipe_running=bool(world.pipes and world.pipes.objects.keep_awake(service)),
+        is_backed_up=is_woken_backup_done(service, memory, world),
         reported=reported,
         now=now,
     )
@@ -293,6 +302,7 @@ def observe_service(
             and is_server_config_known(found),
             previous=reported.phase,
             rest=rest,
+            owed_backup=find_owed_backup(warehouse, siblings, world) if service.deleting else None,
         ),
         deployment=deployment,
         login=login,
@@ -303,6 +313,30 @@ def observe_service(
         data_stays=data_stays,
         wake=wake,
     )
+
+
+def is_woken_backup_done(service: Service, memory: IdleMemory, world: World) -> bool:
+    objects, woken_at = world.backups.objects, memory.called_at
+    if not memory.woken_for_backup or woken_at is None:
+        return False
+    backups = objects.backups_of(Key(service.namespace, service.warehouse))
+    in_use = objects.backups_in_use(service.namespace)
+    is_needed = any(each.waits or each.running or each.name in in_use for each in backups)
+    return not is_needed and any((each.finished_at or woken_at) > woken_at for each in backups)
+
+
+def find_owed_backup(
+    warehouse: Warehouse | None, services: Sequence[Service], world: World
+) -> OwedBackup | None:
+    """A primary that has never reported a version has never served, and so has no data."""
+    primary = next((each for each in services if each.is_primary), None)
+    if primary is None or warehouse is None or not wants_last_backup(primary, warehouse):
+        return None
+    found = world.cluster.service(Key(primary.namespace, primary.name))
+    if found is None or not found[1].status.version:
+        return None
+    backups = world.backups.objects.backups_of(Key(warehouse.namespace, warehouse.name))
+    return owed_backup(primary, warehouse, services, backups)
 
 
 def report(
@@ -334,6 +368,7 @@ def report(
     )
     conditions.extend(database_conditions(seen.replicas))
     conditions.extend(routing_conditions(service, placement, reported.status.idle_replicas))
+    conditions.extend(last_backup_conditions(decision.step))
     conditions.extend(seed_conditions(seen.replicas))
     conditions.extend(wake_conditions(view.wake, decision.phase, reported.status))
     conditions.extend(release_conditions(seen.replicas, seen.warehouse, now))
@@ -360,7 +395,7 @@ def next_idle_state(seen: ServiceSeen, decision: Decision, now: datetime) -> Idl
     if decision.asleep is None:
         return memory
     if decision.asleep:
-        return falling_asleep(memory, now, untouched=seen.rest.untouched)
+        return falling_asleep(memory, now, seen.rest.unchanged_since)
     return awake(memory, seen.service.requests, now)
 
 

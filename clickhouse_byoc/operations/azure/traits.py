@@ -133,7 +133,8 @@ def expiries(type_: str, inputs: Mapping[str, Any]) -> Iterator[Expiry]:
         return
     for rule in inputs.get("rules") or ():
         actions = rule["actions"].get("baseBlob") or {}
-        if (days := actions.get("deleteAfterDaysSinceModificationGreaterThan", -1)) >= 0:
+        days = actions.get("deleteAfterDaysSinceModificationGreaterThan")
+        if rule["enabled"] and days is not None and days >= 0:
             _, _, subscription, _, group, *_, account = inputs["storageAccountId"].split("/")
             command = (
                 f"az storage account management-policy delete --account-name {account}"

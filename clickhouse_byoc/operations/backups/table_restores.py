@@ -6,6 +6,7 @@ import secrets
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 
+from clickhouse_byoc.contract.backup import Backup
 from clickhouse_byoc.contract.backup_record import backup_from
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.names import RESTORE_TABLES
@@ -20,7 +21,7 @@ from clickhouse_byoc.contract.unreadable import parse_readable
 from clickhouse_byoc.errors import ChangedMeanwhileError, InvalidRequestError, OperationError
 from clickhouse_byoc.operations.backups.backups import Backups
 from clickhouse_byoc.operations.backups.restore_source import no_usable_backup
-from clickhouse_byoc.operations.backups.view import format_bytes
+from clickhouse_byoc.operations.backups.view import BackupView, format_bytes
 from clickhouse_byoc.operations.cluster import BACKUP, WAREHOUSE
 from clickhouse_byoc.operations.existing_objects import existing_object
 from clickhouse_byoc.operations.plain_text import control_character_problem
@@ -107,9 +108,10 @@ class TableRestores:
         backup: str | None = None,
         at: datetime | None = None,
     ) -> TableRestore:
-        """Uses `backup` if given, else the newest backup, or the newest that started by `at`."""
+        """Uses `backup` if given, else the newest backup that has the table or the database, of
+        those that started by `at`."""
         cluster, namespace = self.backups.cluster, self.backups.namespace
-        selection.request("")
+        wanted = selection.request("")
         if backup and at:
             raise InvalidRequestError("Name either a backup or a time, not both.")
         document = self.backups.require_warehouse(warehouse)
@@ -122,7 +124,7 @@ class TableRestores:
             raise OperationError(
                 f"The primary service of {warehouse} is stopped.", "Start it first."
             )
-        request = selection.request(self.choose_backup(warehouse, backup, at))
+        request = selection.request(self.choose_backup(warehouse, wanted, backup, at))
         change = {
             "resourceVersion": document["metadata"]["resourceVersion"],
             "annotations": {RESTORE_TABLES: request.as_text()},
@@ -133,15 +135,39 @@ class TableRestores:
             return self.start(warehouse, selection, backup=backup, at=at)
         return TableRestore(request=request)
 
-    def choose_backup(self, warehouse: str, backup: str | None, at: datetime | None) -> str:
+    def choose_backup(
+        self, warehouse: str, wanted: TableRequest, backup: str | None, at: datetime | None
+    ) -> str:
         if backup:
             self.backups.get(backup)  # suggests a name
         found = self.backups.cluster.list(BACKUP, self.backups.namespace)
         known = parse_readable(backup_from, found)
-        chosen = choose(RestoreFrom(backup=backup or "", warehouse=warehouse, at=at), known)
+        asked = RestoreFrom(backup=backup or "", warehouse=warehouse, at=at)
+        # A trimmed backup lists a table only if it is the last one that has it.
+        chosen = choose(
+            asked, known, lambda each: has_rows_of(each, wanted) or bool(at and each.trimmed_tables)
+        )
         if chosen.phase is not RestorePhase.CHOSEN:
             raise no_usable_backup(chosen.message, warehouse, known)
         return chosen.backup
+
+    def describe_newer(self, warehouse: str, chosen: BackupView, at: datetime | None) -> str:
+        """Returns a sentence if a restore passes over newer backups."""
+        since = chosen.started_at
+        newer = [
+            each
+            for each in self.backups.all(warehouse)
+            if each.phase == "Done" and since and each.started_at and since < each.started_at
+            if at is None or each.started_at <= at
+        ]
+        if not newer:
+            return self.backups.describe_newer(warehouse, at)
+        unsure = next((each for each in newer if each.tables_omitted), None)
+        return "No newer complete backup lists rows of it." + (
+            f" {unsure.name} does not list all its tables: to try it, pass --backup {unsure.name}."
+            if unsure
+            else ""
+        )
 
     def current(self, warehouse: str) -> TableRestore | None:
         cluster, namespace = self.backups.cluster, self.backups.namespace
@@ -179,6 +205,15 @@ class TableRestores:
             advances=lambda state: state.read_bytes,
         )
         return found or gone
+
+
+def has_rows_of(backup: Backup, wanted: TableRequest) -> bool:
+    """Only tables with rows have statistics, so a table that was created again empty does not hide
+    the dropped one."""
+    return any(
+        each.database == wanted.database and wanted.table in ("", each.table)
+        for each in backup.tables
+    )
 
 
 def describe_progress(state: TableRestore) -> str:

@@ -48,6 +48,7 @@ class BackupView:
     missing: tuple[str, ...] = ()
     bucket_expires_at: datetime | None = None
     expires_soon: bool = False
+    trimmed_tables: int = 0
     protections: Protections | None = None
 
 
@@ -109,6 +110,7 @@ def backup_view(document: ReadOnlyDocument) -> BackupView:
         rows=status.get("rows"),
         databases=(*status.get("databases", ()), *status.get("localDatabases", ())),
         tables=tuple(read(TableFigures, each) for each in status.get("tables") or ()),
+        trimmed_tables=status.get("trimmedTables", 0),
         tables_omitted=status.get("tablesOmitted", 0),
         missing=tuple(status.get("missingDatabases") or ()),
         not_included=tuple(status.get("notIncluded") or ()),

@@ -64,7 +64,10 @@ def open_for_removal(project: Path, stack: str, environment: Mapping[str, str]) 
 def data_of(deployment: Deployment) -> AtStake:
     """The data that a destroy deletes."""
     resources = deployment.state().get("resources") or ()
-    stake = at_stake(resources, warehouses_in_cluster(deployment))
+    return with_last_backups(at_stake(resources, warehouses_in_cluster(deployment)), deployment)
+
+
+def with_last_backups(stake: AtStake, deployment: Deployment) -> AtStake:
     return replace(stake, backups=backups_in_cluster(deployment))
 
 
@@ -112,13 +115,18 @@ def destroy(
     listener: Listener = SILENT,
     *,
     last_check: Callable[[], None] = lambda: None,
+    last_backup: bool = True,
+    after_services: Callable[[], None] = lambda: None,
 ) -> Outcome:
     """Deletes everything but guarded buckets and their keys. Callers ask first. `last_check` runs
-    with the identity of the removal, right before the first deletion, and may raise."""
+    with the identity of the removal, right before the first deletion, and may raise.
+    `after_services` runs when the last backups exist, and the cluster still lists them."""
     check_cluster(deployment.state().get("resources") or ())
     use_removal_identity(deployment, listener)
     last_check()
-    delete_services(deployment, listener)
+    doomed = at_stake(deployment.state().get("resources") or ()).buckets
+    delete_services(deployment, listener, last_backup=last_backup, doomed_buckets=doomed)
+    after_services()
     resources = deployment.state().get("resources") or ()
     staying = retained_urns(resources)
     unprotect(deployment, protected_until_removal(resources) - staying, listener)

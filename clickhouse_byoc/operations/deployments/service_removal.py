@@ -8,15 +8,21 @@ the namespace forever. The files of backups stay in their bucket.
 from __future__ import annotations
 
 import time
+from collections.abc import Collection
+from contextlib import suppress
 from typing import TYPE_CHECKING
 
-from clickhouse_byoc.contract.names import KEEP_FILES, NAMESPACE
+from clickhouse_byoc.contract.names import KEEP_FILES, NAMESPACE, SKIP_LAST_BACKUP
+from clickhouse_byoc.contract.objects import requested_warehouse
 from clickhouse_byoc.contract.outline import outline_from
+from clickhouse_byoc.contract.service_status import BACKED_UP
 from clickhouse_byoc.contract.unreadable import parse_readable
-from clickhouse_byoc.errors import KubeconfigError, NoClusterError, OperationError
+from clickhouse_byoc.errors import KubeconfigError, NoClusterError, NotFoundError, OperationError
 from clickhouse_byoc.operations import waiting
 from clickhouse_byoc.operations.deployments.last_backups import LastBackup, last_backups
 from clickhouse_byoc.operations.deployments.listener import Listener
+from clickhouse_byoc.operations.services.state import WITHOUT_LAST_BACKUP
+from clickhouse_byoc.scaling.steps import Reason
 
 if TYPE_CHECKING:
     from clickhouse_byoc.contract.documents import Document
@@ -25,14 +31,21 @@ if TYPE_CHECKING:
 
 SYSTEM, CONTROLLER = "byoc-system", "controller"
 REMOVAL_TIMEOUT_S = 20 * 60.0
-"""The time limit for services, which may wait for running queries."""
+"""The time limit for services, which may wait for running queries and for a last backup."""
 RELEASE_TIMEOUT_S = 60.0
 FORGET_CLUSTER = "PULUMI_K8S_DELETE_UNREACHABLE"
 """With this variable, the engine takes the objects of an unreachable cluster for deleted."""
 
 
-def delete_services(deployment: Deployment, listener: Listener) -> None:
-    """Can be repeated at any time. Does nothing without a cluster."""
+def delete_services(
+    deployment: Deployment,
+    listener: Listener,
+    *,
+    last_backup: bool = True,
+    doomed_buckets: Collection[str] = (),
+) -> None:
+    """Can be repeated at any time. Does nothing without a cluster. A warehouse gets no last backup
+    if that would be deleted with one of the `doomed_buckets`."""
     from clickhouse_byoc.operations.cluster import BACKUP, PIPE, SERVICE, WAREHOUSE
 
     cluster = reachable_cluster(deployment, listener)
@@ -45,12 +58,34 @@ def delete_services(deployment: Deployment, listener: Listener) -> None:
     remove(cluster, PIPE, names(with_slot), listener)
     services = list_objects(cluster, SERVICE)
     found = parse_readable(outline_from, services)
+    pointless = backed_up_to(cluster, doomed_buckets)
+    for each in found:
+        if each.is_primary and (not last_backup or each.warehouse in pointless):
+            with suppress(NotFoundError):
+                cluster.patch(SERVICE, each.name, NAMESPACE, WITHOUT_LAST_BACKUP)
     remove(cluster, SERVICE, sorted(each.name for each in found if not each.is_primary), listener)
     for kind in (SERVICE, WAREHOUSE, PIPE):
         remove(cluster, kind, names(list_objects(cluster, kind)), listener)
     # The others are deleted with the namespace. Before that, the controller would rediscover them.
     held = [each for each in list_objects(cluster, BACKUP) if each["metadata"].get("finalizers")]
     remove(cluster, BACKUP, names(held), listener)
+
+
+def backed_up_to(cluster: Cluster, buckets: Collection[str]) -> set[str]:
+    """Returns the warehouses whose backups go to one of the buckets. On Azure, the state names an
+    account, and a warehouse names ACCOUNT.CONTAINER."""
+    from clickhouse_byoc.operations.cluster import WAREHOUSE
+    from clickhouse_byoc.operations.facts import find_facts
+
+    if not buckets:
+        return set()
+    usual = find_facts(cluster).get("backup_bucket", "")
+    return {
+        each.name
+        for each in parse_readable(requested_warehouse, list_objects(cluster, WAREHOUSE))
+        if (name := each.backup.own_bucket.bucket if each.backup.own_bucket else usual)
+        and (name in buckets or name.partition(".")[0] in buckets)
+    }
 
 
 def warehouses_in_cluster(deployment: Deployment) -> list[str] | None:
@@ -97,8 +132,6 @@ def reachable_cluster(deployment: Deployment, listener: Listener) -> Cluster | N
 
 
 def list_objects(cluster: Cluster, kind: Kind) -> list[Document]:
-    from clickhouse_byoc.errors import NotFoundError
-
     try:
         return cluster.list(kind, NAMESPACE)
     except NotFoundError:  # the CRD is already deleted
@@ -110,7 +143,6 @@ def names(documents: list[Document]) -> list[str]:
 
 
 def remove(cluster: Cluster, kind: Kind, wanted: list[str], listener: Listener) -> None:
-    from clickhouse_byoc.errors import NotFoundError
     from clickhouse_byoc.operations.cluster import BACKUP
 
     if not wanted:
@@ -140,12 +172,25 @@ def remove(cluster: Cluster, kind: Kind, wanted: list[str], listener: Listener) 
 def wait_until_gone(cluster: Cluster, kind: Kind, wanted: set[str], limit_s: float) -> list[str]:
     """The objects that still exist. Stops early without a controller to remove finalizers."""
     started_s = time.monotonic()
-    while left := sorted(wanted & set(names(list_objects(cluster, kind)))):
+    while left := [each for each in list_objects(cluster, kind) if names([each])[0] in wanted]:
         spent_s = time.monotonic() - started_s
         if spent_s > limit_s or not controller_exists(cluster):
             break
+        for each in left:
+            refuse_failed_backup(each)
         time.sleep(waiting.POLL_INTERVAL_S)
-    return left
+    return names(left)
+
+
+def refuse_failed_backup(document: Document) -> None:
+    if (document["metadata"].get("annotations") or {}).get(SKIP_LAST_BACKUP) == "true":
+        return
+    for each in (document.get("status") or {}).get("conditions") or ():
+        if each["type"] == BACKED_UP and each.get("reason") == Reason.LAST_BACKUP_FAILED:
+            raise OperationError(
+                f"{each['message']}.",
+                "Run `byoc destroy` again when there is a backup, or with --no-last-backup.",
+            )
 
 
 def controller_exists(cluster: Cluster) -> bool:
@@ -156,8 +201,6 @@ def controller_exists(cluster: Cluster) -> bool:
 
 
 def remove_finalizers(cluster: Cluster, kind: Kind, left: list[str], listener: Listener) -> None:
-    from clickhouse_byoc.errors import NotFoundError
-
     listener.tell(f"No controller can clean up {', '.join(left)}. Removing their finalizers.")
     for name in left:
         try:

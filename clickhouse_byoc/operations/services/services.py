@@ -216,8 +216,10 @@ class Services:
 
         check_deletion(self.document(name), self.documents())
 
-    def delete(self, name: str) -> None:
+    def delete(self, name: str, *, last_backup: bool = True) -> None:
         self.refuse_with_secondaries(name)
+        if not last_backup:
+            self.cluster.patch(SERVICE, name, self.namespace, service_state.WITHOUT_LAST_BACKUP)
         self.cluster.delete(SERVICE, name, self.namespace)
 
     def delete_with_warehouse(self, name: str) -> None:
@@ -232,7 +234,7 @@ class Services:
                 self.cluster.delete(WAREHOUSE, warehouse_name_of(service), self.namespace)
         self.cluster.delete(SERVICE, name, self.namespace)
 
-    def data_after_deletion(self, view: ServiceView) -> str:
+    def data_after_deletion(self, view: ServiceView, *, last_backup: bool = True) -> str:
         """Describes what happens to the data when the service is deleted."""
         if view.role != "primary":
             return "the warehouse keeps the data."
@@ -240,9 +242,11 @@ class Services:
         if found is None:
             return "its warehouse does not exist, so it is unknown what happens to the data."
         kept = warehouse_view(found).data_retention == "retain"
-        return (
-            "the data is kept in the bucket." if kept else "ALL DATA OF THE WAREHOUSE IS DELETED."
-        )
+        if kept and last_backup:
+            return "the data is kept in a last backup."
+        if kept:
+            return "ONLY WHAT IS IN EARLIER BACKUPS CAN BE RESTORED."
+        return "ALL DATA OF THE WAREHOUSE IS DELETED."
 
     def wait(
         self,

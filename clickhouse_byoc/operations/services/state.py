@@ -3,11 +3,14 @@
 from __future__ import annotations
 
 from clickhouse_byoc.contract.documents import UNKNOWN
-from clickhouse_byoc.contract.service_status import State
+from clickhouse_byoc.contract.names import SKIP_LAST_BACKUP
+from clickhouse_byoc.contract.service_status import BACKED_UP, State
 from clickhouse_byoc.errors import OperationError
 from clickhouse_byoc.operations.services.copy_progress import describe_slowest
 from clickhouse_byoc.operations.services.view import ServiceView
+from clickhouse_byoc.scaling.steps import Reason
 
+WITHOUT_LAST_BACKUP = {"metadata": {"annotations": {SKIP_LAST_BACKUP: "true"}}}
 SETTLED_STEPS = ("Done",)
 STEP_TEXTS: dict[str, str] = {
     State.QUEUED: "waiting for another change",
@@ -64,6 +67,14 @@ def is_deleted(view: ServiceView | None) -> bool:
     return view is None
 
 
+def is_deleted_after_backup(view: ServiceView | None) -> bool:
+    """Raises OperationError if the last backup of a primary cannot be made."""
+    backup = view.condition(BACKED_UP) if view else None
+    if backup and backup.reason == Reason.LAST_BACKUP_FAILED:
+        raise OperationError(f"{backup.message}.", "The deletion goes on once there is a backup.")
+    return view is None
+
+
 def describe(view: ServiceView) -> str:
     if view.phase == UNKNOWN:
         return "Waiting for the controller to begin"
@@ -74,8 +85,8 @@ def describe(view: ServiceView) -> str:
         parts.append(step + (f" ({operation.message})" if operation.message else ""))
     if not view.current:
         parts.append("the controller has not seen the change yet")
-    notices = map(view.condition, ("ClientsMoved", "CaughtUp"))
-    parts += [each.message for each in notices if each]
+    notices = map(view.condition, ("ClientsMoved", "CaughtUp", BACKED_UP))
+    parts += [each.message for each in notices if each and each.message]
     asleep = view.condition("Asleep")
     if view.phase == "Running" and asleep and asleep.reason != "Running":
         parts.append(f"kept awake by {asleep.message or asleep.reason}")

@@ -21,6 +21,7 @@ from clickhouse_byoc.contract.unreadable import parse_readable
 from clickhouse_byoc.contract.warehouse_status import warehouse_status_of
 from clickhouse_byoc.operations.backups.backups import Backups
 from clickhouse_byoc.operations.backups.requests import check_retention
+from clickhouse_byoc.operations.backups.schedule import START_TIMES
 from clickhouse_byoc.operations.backups.view import BackupView, backup_view
 from clickhouse_byoc.operations.cluster import BACKUP
 from clickhouse_byoc.operations.services.allowlist import shown_networks
@@ -79,9 +80,6 @@ class Configuration(Body):
         if time is not None and time not in START_TIMES:
             raise ValueError("must be a valid time (HH:00)")
         return time
-
-
-START_TIMES = frozenset(f"{hour:02}:00" for hour in range(24))
 
 
 class NewBackup(Body):
@@ -249,7 +247,7 @@ def with_contents(
         details,
         dependents=sorted(each.name for each in needing if not each.deleting),
         not_included=view.not_included,
-        tables_omitted=view.tables_omitted,
+        tables_omitted=view.tables_omitted + view.trimmed_tables,
         tables=[
             answers.BackupTable(name=f"{t.database}.{t.table}", rows=t.rows, size_in_bytes=t.bytes)
             for t in view.tables
@@ -310,4 +308,4 @@ def schedule_change(before: Mapping[str, Any], given: Mapping[str, Any]) -> dict
             Problem.BAD_REQUEST,
             "backupStartTime: A start time needs a period of 24 or 48 hours. Remove it for others.",
         )
-    return {**change, "periodHours": None}
+    return {**change, "periodHours": PERIOD_HOURS_WITH_START[0]}

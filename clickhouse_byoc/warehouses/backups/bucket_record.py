@@ -10,7 +10,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from typing import Any
 
-from clickhouse_byoc.contract.backup import Backup
+from clickhouse_byoc.contract.backup import Backup, BackupStatus, TableFigures
 from clickhouse_byoc.contract.backup_plan import Place
 from clickhouse_byoc.contract.backup_record import (
     backup_document,
@@ -19,7 +19,7 @@ from clickhouse_byoc.contract.backup_record import (
 )
 from clickhouse_byoc.contract.model import Deployment, Warehouse
 from clickhouse_byoc.contract.names import FOUND_IN
-from clickhouse_byoc.contract.schemas.records import write
+from clickhouse_byoc.contract.schemas.records import read, write
 from clickhouse_byoc.contract.separation import SEPARATE_PREFIX, SHARED_PREFIX, account_prefix
 from clickhouse_byoc.contract.timestamps import format_optional_timestamp
 from clickhouse_byoc.errors import UnreadableObjectError
@@ -58,6 +58,7 @@ def spec_of(backup: Backup) -> dict[str, Any]:
         "type": backup.requested_type.value,
         "trigger": backup.trigger.value,
         "scheduledFor": format_optional_timestamp(backup.scheduled_for),
+        "lastOf": backup.last_of,
         "retentionHours": backup.retention and int(backup.retention.total_seconds()) // 3600,
     }
     return {key: value for key, value in spec.items() if value}
@@ -86,6 +87,13 @@ def recorded_backup(
     if not matches:
         raise RecordError("it describes no finished backup in this folder")
     return replace(backup, found_in=folder, finalizing=False, status={})
+
+
+def recorded_tables(content: bytes) -> tuple[TableFigures, ...]:
+    try:
+        return read(BackupStatus, json.loads(content)["status"]).tables
+    except (ValueError, LookupError, TypeError, AttributeError, UnreadableObjectError) as error:
+        raise RecordError(f"it cannot be read: {error!r}") from error
 
 
 def is_folder_of(warehouse: str, folder: str) -> bool:

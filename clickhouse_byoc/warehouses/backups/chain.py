@@ -1,18 +1,22 @@
 """Chains of full and incremental backups."""
 
-from collections.abc import Iterable, Mapping
-from datetime import datetime
+from collections.abc import Iterable, Mapping, Sequence
+from datetime import datetime, timedelta
+from itertools import pairwise
 
 from clickhouse_byoc.contract.backup import Backup, RequestedType
 from clickhouse_byoc.contract.backup_plan import Place
 from clickhouse_byoc.warehouses.backups.limits import BackupLimits
 
+MIN_BRANCH_GAP = timedelta(hours=10)
+"""A branch of hourly backups is longer than this."""
+
 
 def choose_base(
     backup: Backup, others: Iterable[Backup], place: Place, limits: BackupLimits, now: datetime
 ) -> Backup | None:
-    """Returns None for a full backup: on request, if the chain is too old or too long, if a part
-    of it is to be deleted, or after a failed attempt, which the base may have caused."""
+    """Returns None for a full backup: on request, if the chain is too old, if a part of it is to
+    be deleted, or after a failed attempt, which the base may have caused."""
     if backup.requested_type is RequestedType.FULL or backup.attempt > 0:
         return None
     by_name = {other.name: other for other in others}
@@ -21,14 +25,24 @@ def choose_base(
     if not here:
         return None
     newest = max(here, key=finish_order)
-    if newest.chain >= limits.longest_chain:
-        return None
     below = bases(newest, by_name)
     root = below[-1] if below else newest
     lasting = all(base.done and not base.given_up for base in below)
     complete = len(below) == newest.chain - 1 and lasting
     young = root.started_at is not None and now - root.started_at < limits.full_every
-    return newest if complete and young else None
+    if not (complete and young):
+        return None
+    return newest if newest.chain < limits.longest_chain else branch_point([newest, *below], limits)
+
+
+def branch_point(chain: Sequence[Backup], limits: BackupLimits) -> Backup:
+    """Returns the base with which a chain that is too long continues: the last backup that began a
+    branch itself, or the full one. So hourly backups need only one full backup a week."""
+    for backup, base in pairwise(chain):
+        began_branch = backup.created_at - base.created_at >= MIN_BRANCH_GAP
+        if began_branch and backup.chain <= limits.longest_chain // 2:
+            return backup
+    return chain[-1]
 
 
 def finish_order(backup: Backup) -> tuple[datetime, str]:

@@ -6,8 +6,8 @@ from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 from enum import StrEnum
 
-from clickhouse_byoc.contract.backup import Backup, BackupPhase, BackupReason, BackupType
-from clickhouse_byoc.contract.backup_plan import BackupPlan, Place
+from clickhouse_byoc.contract.backup import Backup, BackupPhase, BackupReason, BackupType, Trigger
+from clickhouse_byoc.contract.backup_plan import DAY, BackupPlan, Place
 from clickhouse_byoc.contract.bucket_expiry import why_too_long
 from clickhouse_byoc.warehouses.backups.chain import choose_base
 from clickhouse_byoc.warehouses.backups.completeness import describe_unapplied
@@ -83,6 +83,7 @@ class BackupsSeen:
     serving: tuple[str, ...] = ()
     """Replicas of the primary that can write a backup."""
     sleeping: Sleeping | None = None
+    stopped: bool = False
     progress: Progress | None = None
     """Progress of the running backup, as reported by its replica."""
     restoring: Collection[str] = ()
@@ -258,8 +259,7 @@ def begin(seen: BackupsSeen, now: datetime) -> BackupStep | None:
         if why_waits(backup, seen, now) or seen.place is None or seen.plan is None:
             continue
         base = choose_base(backup, seen.backups, seen.place, seen.limits, now)
-        # A scheduled backup stays until the next one is as old as the retention.
-        needed = backup.retention or seen.plan.retention + seen.plan.period
+        needed = backup.retention or scheduled_lifetime(seen.plan, seen.expiry)
         base = base if base and lasts_for(base, needed, seen.limits, now) else None
         attempt = backup.attempt + 1
         begun = replace(
@@ -281,6 +281,13 @@ def begin(seen: BackupsSeen, now: datetime) -> BackupStep | None:
         ).because(BackupReason.STARTED)
         return act(BackupAction.BEGIN, BackupReason.STARTED, begun)
     return None
+
+
+def scheduled_lifetime(plan: BackupPlan, expiry: timedelta | None) -> timedelta:
+    """A backup stays until the next one is as old as the retention. If the bucket cannot keep it
+    that long, one backup a day is full, and not every one."""
+    wanted = plan.retention + plan.period
+    return min(wanted, expiry - DAY + plan.period / 2) if expiry else wanted
 
 
 def choose_replica(backup: Backup, serving: Sequence[str]) -> str:
@@ -317,6 +324,8 @@ def why_waits(backup: Backup, seen: BackupsSeen, now: datetime) -> tuple[BackupR
 def schedule(seen: BackupsSeen, now: datetime) -> BackupStep | None:
     if seen.plan is None or seen.made_at is None or seen.place is None:
         return None
+    if any(b.trigger is Trigger.SCHEDULE and (b.waits or b.running) for b in seen.backups):
+        return None  # they would pile up behind a long backup, or while the primary is stopped
     due = next_due(seen.plan, seen.made_at, seen.backups, now)
     renewal = overdue_renewal(seen.backups, seen.limits, now)
     if due is None or (renewal is None and (due > now or is_covered(seen))):

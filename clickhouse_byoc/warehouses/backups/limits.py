@@ -7,7 +7,7 @@ from datetime import timedelta
 @dataclass(frozen=True, kw_only=True)
 class BackupLimits:
     full_every: timedelta = timedelta(days=7)
-    longest_chain: int = 7
+    longest_chain: int = 24
     """Maximum number of backups that a restore has to read: a full one and its increments."""
     attempts: int = 5
     first_retry: timedelta = timedelta(minutes=5)

@@ -1,6 +1,6 @@
 """Restore a backup into a new warehouse: choose the backup and the next step."""
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 from enum import StrEnum
@@ -26,9 +26,13 @@ SUCCESSOR_TIMEOUT = timedelta(minutes=2)
 """Parts that no other replica has by then were only on the lost one."""
 
 
-def choose(asked: RestoreFrom, backups: Iterable[Backup]) -> Restore:
+def choose(
+    asked: RestoreFrom,
+    backups: Iterable[Backup],
+    preferred: Callable[[Backup], bool] = lambda _: True,
+) -> Restore:
     """Choose the requested backup. Until it exists, return a restore that waits and states the
-    reason."""
+    reason. Of a warehouse's backups, only the `preferred` count, if there are any."""
     if asked.location is not None:
         return Restore(
             phase=RestorePhase.CHOSEN,
@@ -45,6 +49,7 @@ def choose(asked: RestoreFrom, backups: Iterable[Backup]) -> Restore:
         when = f" at or before {asked.at:%Y-%m-%d %H:%M:%S} UTC" if asked.at else ""
         text = f"warehouse {asked.warehouse!r} has no good backup{when}"
         return Restore().because(RestoreReason.NO_BACKUP, text)
+    found = list(filter(preferred, found)) or found
     whole = [b for b in found if b.good] or found
     newest = max(whole, key=lambda b: (b.started_at or b.created_at, b.name))
     return restore_of(newest.name, newest, by_name)

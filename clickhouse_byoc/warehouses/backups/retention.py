@@ -1,5 +1,5 @@
 """Choose backups to delete, but never the newest good one, the one from which the retention period
-begins, a base that others need, or one being restored."""
+begins, the last one of a deleted primary, a base that others need, or one being restored."""
 
 from collections.abc import Collection, Iterable, Sequence
 from datetime import datetime
@@ -25,6 +25,7 @@ def kept_names(backups: Iterable[Backup], restoring: Collection[str], now: datet
     by_name = {backup.name: backup for backup in present}
     done = [backup for backup in present if backup.done]
     kept = [b for b in done if b.expires_at is None or b.expires_at > now or b.name in restoring]
+    kept += [b for b in done if b.last_of]  # a new primary of the warehouse has other data
     for history in histories(done):
         kept += newest(history) + newest(before_retention(history, now))
     kept += [b for b in present if b.running or b.expired]  # its files may come back

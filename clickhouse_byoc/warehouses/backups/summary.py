@@ -6,7 +6,7 @@ from clickhouse_byoc.contract.backup import BackupReason
 from clickhouse_byoc.contract.bucket_expiry import why_too_long
 from clickhouse_byoc.contract.warehouse_status import BackupsStatus
 from clickhouse_byoc.warehouses.backups.chain import finish_order
-from clickhouse_byoc.warehouses.backups.decision import BackupsSeen, running_backup
+from clickhouse_byoc.warehouses.backups.decision import BackupsSeen, is_covered, running_backup
 from clickhouse_byoc.warehouses.backups.expiry import describe_expiry
 from clickhouse_byoc.warehouses.backups.schedule import next_due
 from clickhouse_byoc.warehouses.lifecycle.status import Condition
@@ -25,7 +25,9 @@ def summary(seen: BackupsSeen, now: datetime) -> BackupsStatus:
     current = running_backup(seen)
     newest = done[-1] if done else None
     scheduled = seen.plan is not None and seen.made_at is not None and seen.place is not None
-    due = next_due(seen.plan, seen.made_at, seen.backups, now) if scheduled else None  # type: ignore[arg-type]
+    # The first backup that a sleeping primary does not need stays due, which saves a write an hour.
+    as_of = latest.created_at if latest and is_covered(seen) else now
+    due = next_due(seen.plan, seen.made_at, seen.backups, as_of) if scheduled else None  # type: ignore[arg-type]
     failing = latest is not None and latest.reason in WARNING_REASONS
     return BackupsStatus(
         count=len(done),

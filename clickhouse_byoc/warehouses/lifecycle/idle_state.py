@@ -19,11 +19,10 @@ def with_sleep_request(memory: IdleMemory, requests: Requests, now: datetime) ->
     return memory
 
 
-def falling_asleep(memory: IdleMemory, now: datetime, *, untouched: bool = False) -> IdleMemory:
-    """`untouched` means that the service was woken for a backup and has not been queried since."""
+def falling_asleep(memory: IdleMemory, now: datetime, since: datetime | None = None) -> IdleMemory:
+    """`since` is a time after the service's last write."""
     if memory.sleep:
         return memory
-    since = memory.unchanged_since if untouched else None
     return replace(memory, sleep=f"{int(now.timestamp()):x}", unchanged_since=since or now)
 
 

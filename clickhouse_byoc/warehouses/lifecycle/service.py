@@ -15,6 +15,7 @@ from clickhouse_byoc.scaling.replicas import ObservedReplicas, PodPhase, Replica
 from clickhouse_byoc.scaling.selection import rids
 from clickhouse_byoc.scaling.steps import Action, Operation, Reason, Step
 from clickhouse_byoc.warehouses.admission import Verdict
+from clickhouse_byoc.warehouses.lifecycle.last_backup import OwedBackup, last_backup_step
 from clickhouse_byoc.warehouses.lifecycle.maintenance import wakes_for_window
 from clickhouse_byoc.warehouses.lifecycle.phases import running_phase
 from clickhouse_byoc.warehouses.lifecycle.sleep_steps import (
@@ -42,6 +43,7 @@ class ServiceSeen:
     coordination_ready: bool = True
     previous: Phase | None = None
     rest: Rest = field(default_factory=Rest)
+    owed_backup: OwedBackup | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -154,13 +156,17 @@ def deletion(seen: ServiceSeen, now: datetime) -> Step:
     replicas = seen.replicas.replicas
     if not seen.service.finalizing:
         return wait(Reason.ALL_GONE)
-    if seen.service.is_primary and seen.secondaries:
-        names = ", ".join(seen.secondaries)
-        return wait(Reason.SECONDARIES_EXIST, f"delete the secondaries first: {names}")
-    if not replicas:
+    owed = seen.owed_backup if keeps_data(seen) else None
+    if seen.service.is_primary and (others := owed.staying if owed else seen.secondaries):
+        return wait(Reason.SECONDARIES_EXIST, f"delete the secondaries first: {', '.join(others)}")
+    if not replicas and not (seen.service.is_primary and seen.secondaries):
         return act(Action.DROP_FINALIZER, Reason.ALL_GONE)
     if repair := repair_for_deletion(seen):
         return repair
+    if owed is not None:
+        if barred := rids(replicas, lambda r: awaits_certificate(seen, r)):
+            return act(Action.STOP, Reason.DELETE_WANTED, barred)
+        return last_backup_step(owed, seen.service, seen.replicas, now)
     if keeps_data(seen):
         soon = seen.replicas.limits.look_soon
         return halt(replicas, Reason.DELETE_WANTED, soon) or act(
@@ -172,7 +178,7 @@ def deletion(seen: ServiceSeen, now: datetime) -> Step:
 def repair_for_deletion(seen: ServiceSeen) -> Step | None:
     """If a service is deleted in the foreground, as Pulumi does, Kubernetes deletes its objects
     without waiting for the finalizer. Replicas need them to hand over their data and to stop."""
-    if seen.objects_differ and needs_proof(seen):
+    if seen.objects_differ and (needs_proof(seen) or seen.owed_backup):
         return guard(Action.ENSURE_OBJECTS, Reason.OBJECTS_DIFFER)
     return rebuild(seen.replicas)
 

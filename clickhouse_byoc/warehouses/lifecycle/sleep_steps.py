@@ -4,7 +4,7 @@ Waking needs no steps of its own: a service that is no longer asleep starts its 
 """
 
 from dataclasses import dataclass, field, replace
-from datetime import timedelta
+from datetime import datetime, timedelta
 
 from clickhouse_byoc.contract.service_status import IdleMemory, Phase, State
 from clickhouse_byoc.scaling.idling import Awake
@@ -33,8 +33,8 @@ class Rest:
     awake: Awake | None = Awake.IDLING_OFF
     """Why the service stays awake; None if it may sleep."""
     called: bool = False
-    untouched: bool = False
-    """The service was woken for a backup and has not been queried since."""
+    unchanged_since: datetime | None = None
+    """A time after the last write of a service that falls asleep, if one is known."""
     users: frozenset[str] = frozenset()
     """Users whose queries keep it awake."""
     primary_asleep: bool = False

@@ -32,8 +32,12 @@ class RetentionConfig(Section):
     metrics_days: int = Field(
         395, ge=7, le=3650, description="Retention of metrics in the monitoring bucket, in days"
     )
-    backup_days: int = Field(
-        60, ge=1, le=3650, description="Days after which the objects of a backup are deleted"
+    backup_days: int | None = Field(
+        None,
+        ge=1,
+        le=3650,
+        description="Days after which the bucket deletes every backup, even the last one of a"
+        " stopped or deleted primary. If not set, only the warehouse's retention deletes backups",
     )
     access_log_days: int = Field(
         90, ge=1, le=3650, description="Retention of the buckets' access logs, in days"

@@ -36,7 +36,7 @@ class BackupReplicaConfig(Section):
         None,
         ge=14,  # an incremental backup needs a full one that can be over a week older
         le=3650,
-        description="Days after which a copy is deleted; retention.backupDays if not set",
+        description="Days after which a copy is deleted; by default retention.backupDays, or 60",
     )
 
 
@@ -92,7 +92,7 @@ class StorageConfig(Section):
 def check_storage(config: "AwsStackConfig") -> Iterator[Finding]:
     storage, backup_days = config.storage, config.retention.backup_days
     also = (("retention", "backupDays"),)
-    if storage.backup_archive_days is not None and storage.backup_archive_days >= backup_days:
+    if backup_days and (storage.backup_archive_days or 0) >= backup_days:
         yield Finding(
             ("storage", "backupArchiveDays"),
             f"is not less than retention.backupDays, {backup_days}",
@@ -112,7 +112,7 @@ def check_storage(config: "AwsStackConfig") -> Iterator[Finding]:
         )
     if storage.backup_lock_days is None:
         return
-    if storage.backup_lock_days > backup_days:
+    if backup_days and storage.backup_lock_days > backup_days:
         yield Finding(
             ("storage", "backupLockDays"),
             f"is longer than retention.backupDays, {backup_days}",
@@ -157,14 +157,14 @@ def check_warehouse_buckets(config: "AwsStackConfig") -> Iterator[Finding]:
         )
 
 
-def _check_infrequent(storage: StorageConfig, backup_days: int) -> Iterator[Finding]:
+def _check_infrequent(storage: StorageConfig, backup_days: int | None) -> Iterator[Finding]:
     """S3 allows the second transition only 30 days after the first."""
     first = storage.backup_infrequent_days
     if first is None:
         return
     path = ("storage", "backupInfrequentDays")
     second = storage.backup_archive_days
-    if first >= backup_days:
+    if backup_days and first >= backup_days:
         yield Finding(
             path,
             f"is not less than retention.backupDays, {backup_days}",

@@ -58,14 +58,18 @@ class RetentionConfig(Section):
     metrics_days: int = Field(
         395, ge=7, le=3650, description="Retention of metrics in the monitoring bucket, in days"
     )
-    backup_days: int = Field(
-        60, ge=1, le=3650, description="Days after which the objects of a backup are deleted"
+    backup_days: int | None = Field(
+        None,
+        ge=1,
+        le=3650,
+        description="Days after which the bucket deletes every backup, even the last one of a"
+        " stopped or deleted primary. If not set, only the warehouse's retention deletes backups",
     )
 
 
 def check_storage(config: "AzureStackConfig") -> Iterator[Finding]:
     storage, backup_days = config.storage, config.retention.backup_days
-    if storage.backup_cool_days is not None and storage.backup_cool_days >= backup_days:
+    if backup_days and (storage.backup_cool_days or 0) >= backup_days:
         yield Finding(
             ("storage", "backupCoolDays"),
             f"is not less than retention.backupDays, {backup_days}",

@@ -63,8 +63,12 @@ class RetentionConfig(Section):
     metrics_days: int = Field(
         395, ge=7, le=3650, description="Retention of metrics in the monitoring bucket, in days"
     )
-    backup_days: int = Field(
-        60, ge=1, le=3650, description="Days after which the objects of a backup are deleted"
+    backup_days: int | None = Field(
+        None,
+        ge=1,
+        le=3650,
+        description="Days after which the bucket deletes every backup, even the last one of a"
+        " stopped or deleted primary. If not set, only the warehouse's retention deletes backups",
     )
     incomplete_upload_days: int = Field(
         7, ge=1, le=90, description="Days after which incomplete uploads are deleted"
@@ -78,7 +82,7 @@ def check_storage(config: "GcpStackConfig") -> Iterator[Finding]:
         ("backupNearlineDays", storage.backup_nearline_days),
         ("backupColdlineDays", storage.backup_coldline_days),
     ):
-        if days is not None and days >= backup_days:
+        if backup_days and (days or 0) >= backup_days:
             yield Finding(
                 ("storage", name),
                 f"is not less than retention.backupDays, {backup_days}",
@@ -93,7 +97,7 @@ def check_storage(config: "GcpStackConfig") -> Iterator[Finding]:
             f"Use {nearline + 1} or more",
             also=(("storage", "backupNearlineDays"),),
         )
-    if storage.backup_lock_days is not None and storage.backup_lock_days > backup_days:
+    if backup_days and (storage.backup_lock_days or 0) > backup_days:
         yield Finding(
             ("storage", "backupLockDays"),
             f"is longer than retention.backupDays, {backup_days}",

@@ -6,6 +6,7 @@ import pytest
 
 from clickhouse_byoc.contract.table_restore import Step
 from clickhouse_byoc.operations.backups.table_restores import Selection
+from clickhouse_byoc.warehouses.backups.limits import BackupLimits
 from tests.clickhouse.restores.pairs import EACH_REPLICA, files_in, pair, run, warehouses
 from tests.clickhouse.restores.table_requests import (
     KEY,
@@ -55,6 +56,30 @@ def test_a_dropped_table_comes_back_on_all_replicas_and_fires_no_view(shop):
     second.query("INSERT INTO orders VALUES (5000)")
     second.query("OPTIMIZE TABLE orders FINAL")
     assert second.query("SELECT sum(n) FROM totals") == "3001"
+
+
+def test_a_table_comes_back_from_the_longest_chain_and_from_a_branch(shop):
+    first, longest = shop.source[0], BackupLimits.longest_chain
+    for number in range(1, longest + 1):
+        first.query(f"INSERT INTO orders VALUES ({10_000 + number})")
+        shop.stage.kube.tick(60)
+        shop.back_up(f"b{number}", type="auto")
+    assert [shop.backup(f"b{n}")["chain"] for n in (longest - 1, longest)] == [longest, 2]
+    for number in (longest - 1, longest):
+        ask(shop, Selection(table="orders", new_name=f"o{number}").request(f"b{number}").as_text())
+        state = go_on(shop)
+        assert (state.step, state.rows) == (Step.DONE, 3000 + number), state
+
+
+def test_a_deleted_primary_leaves_a_backup_with_its_latest_rows(shop):
+    shop.source[1].query("INSERT INTO orders VALUES (5000)")
+    shop.stage.kube.person_edits("Warehouse", KEY.name, {"dataRetention": "retain"})
+    shop.stage.kube.tick(60)
+    [primary] = shop.stage.names("Service")
+    shop.stage.delete("Service", primary)
+    shop.until(lambda: not shop.stage.names("Service"), "the deletion")
+    assert shop.restore(warehouse=KEY.name)["phase"] == "Done"
+    assert shop.target[0].query("SELECT count() FROM orders") == "3001"
 
 
 def test_no_table_is_changed_even_if_it_appears_meanwhile(shop):

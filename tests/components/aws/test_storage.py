@@ -190,9 +190,9 @@ def test_data_never_expires_but_its_old_versions_do() -> None:
     assert rule["abortIncompleteMultipartUpload"]["daysAfterInitiation"] == 7
 
 
-def test_backups_and_metrics_expire_and_old_backups_move() -> None:
+def test_metrics_expire_and_old_backups_move() -> None:
     backup = rules(example(), "storage-backup")["age"]
-    assert backup["expiration"]["days"] == 90
+    assert "expiration" not in backup
     assert backup["transitions"] == [{"days": 30, "storageClass": "GLACIER_IR"}]
     assert rules(example(), "storage-monitoring")["age"]["expiration"]["days"] == 395
 

@@ -93,7 +93,9 @@ CASES: dict[str, tuple[Document, str, str]] = {
     "too many for one opener": bad(
         PEERED, "storage.warehouseBuckets", [f"w{n}" for n in range(20)], "19 or fewer"
     ),
-    "cool after the expiry": bad(TRIAL, "storage.backupCoolDays", 60, "Use fewer days"),
+    "cool after the expiry": bad(
+        changed("retention.backupDays", 60, TRIAL), "storage.backupCoolDays", 60, "Use fewer days"
+    ),
     "a queue without an identity": (
         changed("monitoring.stateQueue", "operator.state", TRIAL),
         "monitoring.stateClientId", "client ID",

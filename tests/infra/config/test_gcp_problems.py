@@ -100,7 +100,8 @@ CASES: dict[str, tuple[Document, str, str]] = {
         gcp("storage.softDeleteDays", 3), "byoc:storage.softDeleteDays", "0 to disable it",
     ),
     "a lock that outlives the backups": (
-        gcp("storage.backupLockDays", 61), "byoc:storage.backupLockDays", "Use 60 or fewer",
+        gcp("storage.backupLockDays", 61, gcp("retention.backupDays", 60)),
+        "byoc:storage.backupLockDays", "Use 60 or fewer",
     ),
     "data keys without a key for them": (
         gcp("warehouses.0.tde", True), "byoc:warehouses[0].tde", "Set encryption.tde: true",

@@ -484,14 +484,17 @@ CASES: dict[str, tuple[Document, str, str | None, str]] = {
         changed("retention.backupDays", 0), "byoc:retention.backupDays", "0", "1 or more",
     ),
     "archive after the end": (
-        changed("storage.backupArchiveDays", 60), "byoc:storage.backupArchiveDays", "60",
+        changed("storage.backupArchiveDays", 60, changed("retention.backupDays", 60)),
+        "byoc:storage.backupArchiveDays", "60",
         "30 to 59",
     ),
     "lock longer than backups": (
-        changed("storage.backupLockDays", 61), "byoc:storage.backupLockDays", "61", "60 or fewer",
+        changed("storage.backupLockDays", 61, changed("retention.backupDays", 60)),
+        "byoc:storage.backupLockDays", "61", "60 or fewer",
     ),
     "infrequent access after the end": (
-        changed("storage.backupInfrequentDays", 60), "byoc:storage.backupInfrequentDays", "60",
+        changed("storage.backupInfrequentDays", 60, changed("retention.backupDays", 60)),
+        "byoc:storage.backupInfrequentDays", "60",
         "30 to 59",
     ),
     "two moves within a month": (

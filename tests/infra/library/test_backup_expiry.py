@@ -33,3 +33,11 @@ def test_an_existing_cluster_names_only_what_its_owner_declares(days, expected) 
         "storage": storage | {"endpoint": "http://minio.tools.svc", "backup_expiry_days": days},
     }
     assert expiry_days(run_program(lambda: kubernetes.Deployment("acme", args))) == expected
+
+
+@pytest.mark.parametrize("example", ["trial", "gcp-least", "azure-trial"])
+def test_by_default_no_bucket_expires_backups_and_alerts_have_no_receiver(example: str) -> None:
+    seen = run_program(lambda: deployment(shape(example).document | {"monitoring": {}}))
+    assert expiry_days(seen) == {}
+    recorded = [each for each in seen.component_outputs.values() if "has_receiver" in each]
+    assert [each["has_receiver"] for each in recorded] == [False]

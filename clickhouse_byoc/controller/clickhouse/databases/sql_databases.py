@@ -12,6 +12,7 @@ from clickhouse_byoc.controller.clickhouse.activity import (
     quiesce_replica,
     replica_activity,
     resume_replica,
+    unchanged_for,
 )
 from clickhouse_byoc.controller.clickhouse.cache_warming import start_warm_up
 from clickhouse_byoc.controller.clickhouse.databases.copying import DatabaseCopier
@@ -324,6 +325,12 @@ class SqlDatabases:
             return replica_activity(self.sql, login, peer, within)
         except SqlError:  # None means unknown, which is not idle
             return None
+
+    def unchanged_for(self, login: Login, peer: Peer, within: timedelta) -> timedelta:
+        try:
+            return unchanged_for(self.sql, login, peer, within)
+        except SqlError:  # what is unknown counts as a change
+            return timedelta(0)
 
     def close_connections(self, login: Login, peer: Peer) -> None:
         client_moves.close_connections(self.sql, login, peer)

@@ -125,6 +125,9 @@ class ThrottledDatabases:
             self.record_failure(peer, begun_s)
         return activity
 
+    def unchanged_for(self, login: Login, peer: Peer, within: timedelta) -> timedelta:
+        return self.inner.unchanged_for(login, peer, within)
+
     def join(
         self,
         login: Login,

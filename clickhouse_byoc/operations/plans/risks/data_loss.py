@@ -29,7 +29,7 @@ HOLDERS: Mapping[str, str] = {
 WAREHOUSE = f"{OWN}:Warehouse"
 RETENTION = {
     "delete": "dataRetention is `delete`: its data is deleted too",
-    "retain": "dataRetention is `retain`: its data is kept in the bucket",
+    "retain": "dataRetention is `retain`: its data is kept in a last backup",
 }
 
 

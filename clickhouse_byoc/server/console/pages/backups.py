@@ -15,7 +15,7 @@ from clickhouse_byoc.server.console.pages.service import SERVICE_PATH, ServicePa
 from clickhouse_byoc.server.console.pages.submitting import lead_back, submit
 
 router = APIRouter(prefix=SERVICE_PATH + "/backups")
-PERIODS = [(hours, f"Every {hours} hours") for hours in PERIOD_HOURS]
+PERIODS = [(each, f"Every {each} hours" if each > 1 else "Every hour") for each in PERIOD_HOURS]
 STARTS = [("", "Any time"), *((f"{hour:02}:00", f"{hour:02}:00") for hour in range(24))]
 RETENTIONS = [(each, f"{each // 24} day{'s' if each > 24 else ''}") for each in RETENTION_HOURS]
 lead_back(
