@@ -262,18 +262,23 @@ class RoutedNight(Night):
 
     def prepare(self) -> None:
         self.stage.edit(MAIN, routing="client", replicas=3)
-        self.has_answered = False
+        self.answering: str | None = None
 
-    def use_service(self) -> None:
-        data, serving = self.data, self.stage.serving(MAIN) - self.data.silent
-        self.has_served.update(serving)
+    def look_at_pods(self) -> None:
+        """The client reads after each pass, before the replicas fetch by themselves."""
+        super().look_at_pods()
         found = self.kube.documents.get(("Service", SPACE, "lake-main"))
         rid = found and found["spec"]["selector"].get(REPLICA_LABEL)
-        self.has_answered = rid in serving
-        if not self.has_answered:
+        self.answering = rid if rid in self.stage.serving(MAIN) - self.data.silent else None
+        if self.answering:
+            missing = self.data.lacking(rid, timedelta(0)) - self.excused
+            assert not missing, f"replica {rid} answers without {sorted(missing)}"
+
+    def use_service(self) -> None:
+        data, rid = self.data, self.answering
+        self.has_served.update(self.stage.serving(MAIN) - data.silent)
+        if rid is None:
             return
-        missing = data.lacking(rid, timedelta(0)) - self.excused
-        assert not missing, f"replica {rid} answers without {sorted(missing)}"
         others = sorted((data.running & data.joined.keys()) - data.silent - {rid})
         if others and not (data.keeper_lost or data.down):
             part = f"all_{next(self.numbers)}_0"
@@ -283,7 +288,7 @@ class RoutedNight(Night):
 
     def check_rows(self) -> bool:
         self.pass_time(3)
-        assert self.has_answered, f"the client has no replica: {self.stage.status(MAIN)}"
+        assert self.answering, f"the client has no replica: {self.stage.status(MAIN)}"
         return super().check_rows()
 
 

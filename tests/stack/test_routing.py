@@ -155,4 +155,3 @@ def test_a_pool_misses_none_of_its_rows_through_a_resize(stack: Checkout) -> Non
     assert all(pool.replicas & before and pool.replicas - before for pool in pools.values())
     assert pools["https"].replicas == pools["native"].replicas
     assert pools["http_inside"].replicas == pools["migrations"].replicas
-    print({name: (pool.rows, round(pool.slowest_s, 1)) for name, pool in pools.items()})
