@@ -27,9 +27,10 @@ if TYPE_CHECKING:
 
 
 def services_of(stack: str | None, namespace: str) -> Services:
+    from clickhouse_byoc.cli.output import say
     from clickhouse_byoc.operations.services.services import Services
 
-    return Services(cluster=connect(stack), namespace=namespace)
+    return Services(cluster=connect(stack), namespace=namespace, warn=say)
 
 
 def warehouses_of(stack: str | None, namespace: str) -> Warehouses:

@@ -210,6 +210,9 @@ class ServiceReport(ObjectStatus):
             " a service of an earlier release waits for the maintenance window."
         ),
     ] = None
+    insert_warning: Annotated[
+        str, Field("What the service gives up with too few replicas.", omit_default=True)
+    ] = ""
     server_config_id: Annotated[
         str,
         Field(

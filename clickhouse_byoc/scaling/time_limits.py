@@ -30,6 +30,8 @@ class Limits:
     It is longer than the pause after a probe that timed out, so one slow answer changes nothing."""
     wait_for_better: timedelta = timedelta(seconds=30)
     """While no replica serves, the best one waits this long to improve, or for one that starts."""
+    wait_for_quorum: timedelta = timedelta(seconds=90)
+    """The first replica of a waking service waits this long for those that confirm its inserts."""
     hand_over: timedelta = timedelta(minutes=1)
     """The others may take this long to fetch the last parts of a replica that leaves."""
     seed_source: timedelta = timedelta(minutes=2)

@@ -242,7 +242,7 @@ def test_the_digest_of_a_request_is_the_same_in_every_release() -> None:
 NOT_REQUESTED = {
     Service: {"name", "namespace", "warehouse", "access", "settings", "mysql"},
     Warehouse: {"name", "namespace", "uid", "profile", "disk", "data_bucket", "restore"}
-    | {"data_format"},
+    | {"data_format", "recovery"},
     Deployment: {"name", "region", "data_bucket", "server_cloud", "tde_role_arn", "image_control"},
 }
 """Fixed from the creation on, ours to choose, reloaded, or compared separately."""

@@ -4,10 +4,11 @@ from xml.etree import ElementTree
 
 import pytest
 
-from clickhouse_byoc.contract.names import SERVICE_LABEL
+from clickhouse_byoc.contract.names import REPLICA_LABEL, SERVICE_LABEL, WAKE
 from clickhouse_byoc.controller.cluster import Key
 from tests.controller.checked_writes import Replicas, check
 from tests.controller.maintenance_window import TUESDAY, UNTIL_TUESDAY, rounds
+from tests.controller.sleeping import IDLE, ask, fall_asleep, front
 from tests.controller.stage import PRIMARY, READER, Stage
 
 
@@ -125,3 +126,54 @@ def test_more_replicas_than_zones_keep_the_quorum_and_share_zones(
     lake.run(lambda: lake.is_running("main") and not before & lake.serving("main"))
     assert quorums(lake) == {"2"}
     assert not any("affinity" in each["spec"]["template"]["spec"] for each in lake.sets("main"))
+
+
+def waking_without_nodes(**spec: Any) -> Stage:
+    """Only the first of three replicas has a node."""
+    main = PRIMARY | {"replicas": 3, "idle": IDLE} | spec
+    stage = fall_asleep(Stage().warehouse_with(main=main).run_until_running("main"))
+    stage.kube.unready = lambda pod: (
+        None if pod["metadata"]["labels"].get(REPLICA_LABEL, "r00000") == "r00000" else {}
+    )
+    ask(stage, WAKE)
+    start = stage.kube.now
+    return stage.run(lambda: stage.kube.now - start > timedelta(minutes=1))
+
+
+def test_the_clients_of_a_waking_service_wait_for_its_second_replica() -> None:
+    stage = waking_without_nodes()
+    assert (front(stage), stage.serving("main")) == ("activator", set())
+    stage.kube.unready = lambda pod: (
+        {} if pod["metadata"]["labels"].get(REPLICA_LABEL) == "r00002" else None
+    )
+    start = stage.kube.now
+    stage.run(lambda: front(stage) == "replicas")
+    assert stage.serving("main") == {"r00000", "r00001"}
+    assert stage.kube.now - start < timedelta(seconds=20)
+
+
+def test_one_replica_answers_reads_if_no_other_wakes() -> None:
+    stage = waking_without_nodes()
+    stage.run(lambda: front(stage) == "replicas")
+    assert stage.serving("main") == {"r00000"}
+
+
+def test_without_a_quorum_the_first_replica_that_wakes_serves() -> None:
+    assert waking_without_nodes(zoneSafeInserts=False).serving("main") == {"r00000"}
+
+
+def test_too_few_replicas_cause_one_event_for_each_choice() -> None:
+    def warnings() -> int:
+        return sum(each["reason"] == "FewReplicas" for each in stage.kube.events)
+
+    stage = Stage().warehouse_with(main=PRIMARY | {"replicas": 3}, reader=READER)
+    rounds(stage.run_until_running("main", "reader"), 2)
+    assert warnings() == 0
+    stage.edit("main", replicas=2)
+    stage.run_until_running("main").restart()
+    rounds(stage, 3)
+    assert warnings() == 1
+    assert "inserts fail while one is down" in stage.status("main")["insertWarning"]
+    stage.edit("main", zoneSafeInserts=False)
+    rounds(stage, 1)
+    assert "insertWarning" not in stage.status("main")

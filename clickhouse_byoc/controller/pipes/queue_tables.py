@@ -63,6 +63,7 @@ class QueueTables:
 
     def mark_for(self, layout: Layout) -> str:
         text = repr((layout.structure, layout.settings, layout.aliases, layout.values))
+        text += tables.DEFINER
         return f"{self.digest} {hashlib.sha256(text.encode()).hexdigest()[:8]}"
 
     @cached_property

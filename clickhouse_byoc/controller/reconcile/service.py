@@ -388,6 +388,8 @@ def report(
     status["placement"] = write(placement)
     if would_change(reported.document, status):
         world.cluster.report(service, status)
+    if (warning := status["insertWarning"]) and not reported.status.insert_warning:
+        world.cluster.announce(service, "FewReplicas", warning, warning=True)
 
 
 def next_idle_state(seen: ServiceSeen, decision: Decision, now: datetime) -> IdleMemory:

@@ -50,6 +50,7 @@ from clickhouse_byoc.operations.services.scaling import Scaling, scaling_patch
 from clickhouse_byoc.operations.services.view import ServiceView, service_view
 from clickhouse_byoc.operations.waiting import PROGRESS_TIMEOUT, Progress, no_progress, wait_until
 from clickhouse_byoc.operations.warehouses.view import warehouse_view
+from clickhouse_byoc.warehouses.server.zone_safety import warning_about_replicas
 
 MAX_ATTEMPTS = 10
 """Every status that the controller writes is a new version of the object."""
@@ -63,6 +64,8 @@ class Services:
     namespace: str = NAMESPACE
     check_spec: Callable[[Document, Document], None] | None = None
     """The caller's own limits, such as quotas. Gets the spec before and after a change."""
+    warn: Callable[[str], object] | None = None
+    """Gets what a service gives up, once, after the request that chose it."""
 
     def all(self) -> list[ServiceView]:
         found = parse_readable(service_view, self.documents())
@@ -82,7 +85,13 @@ class Services:
         return self.cluster.list(SERVICE, self.namespace)
 
     def create(self, new: NewService) -> None:
-        self.store(self.checked_draft(new))
+        self.warn_about_replicas(None, self.store(self.checked_draft(new)))
+
+    def warn_about_replicas(self, before: Document | None, after: Document) -> None:
+        if self.warn is None or (before and warning_about_replicas(service_from(before))):
+            return
+        if warning := warning_about_replicas(service_from(after)):
+            self.warn(warning)
 
     def checked_draft(self, new: NewService) -> Document:
         """Raises OperationError if the service cannot be created."""
@@ -204,10 +213,13 @@ class Services:
             version = {"resourceVersion": found["metadata"]["resourceVersion"]}
             guarded = patch | {"metadata": patch.get("metadata", {}) | version}
             try:
-                return self.cluster.patch(SERVICE, name, self.namespace, guarded)
+                changed = self.cluster.patch(SERVICE, name, self.namespace, guarded)
             except ChangedMeanwhileError:
                 if attempt == MAX_ATTEMPTS:
                     raise
+            else:
+                self.warn_about_replicas(found, changed)
+                return changed
         raise AssertionError("unreachable")
 
     def refuse_with_secondaries(self, name: str) -> None:

@@ -24,8 +24,10 @@ from clickhouse_byoc.warehouses.lifecycle.sleep_steps import (
     rest_step,
     resume,
     wait_for_primary,
+    wait_for_quorum,
 )
 from clickhouse_byoc.warehouses.lifecycle.steps import act, guard, halt, wait
+from clickhouse_byoc.warehouses.server.zone_safety import quorum_of
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -124,6 +126,9 @@ def decide_at_rest(seen: ServiceSeen) -> Decision | None:
 def decide_running(seen: ServiceSeen, now: datetime) -> Decision:
     waiting = wait_for_primary(seen.replicas, seen.rest)
     step = waiting or tidy(seen.replicas, resume(seen.replicas, next_step(seen.replicas, now)), now)
+    if seen.previous is Phase.WAKING:
+        own_quorum = quorum_of(seen.service) - seen.others_serve
+        step = wait_for_quorum(seen.replicas, step, own_quorum, now) if own_quorum > 1 else step
     return Decision(
         step=follow_sleep_request(seen.replicas, seen.rest, step),
         phase=running_phase(seen.replicas, seen.previous),

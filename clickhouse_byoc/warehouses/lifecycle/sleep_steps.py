@@ -9,7 +9,7 @@ from datetime import datetime, timedelta
 from clickhouse_byoc.contract.service_status import IdleMemory, Phase, State
 from clickhouse_byoc.scaling.idling import Awake
 from clickhouse_byoc.scaling.replicas import ObservedReplicas, PodPhase, ReplicaSeen
-from clickhouse_byoc.scaling.selection import rids
+from clickhouse_byoc.scaling.selection import capacity, rids
 from clickhouse_byoc.scaling.steps import Action, Reason, Step
 from clickhouse_byoc.warehouses.lifecycle.phases import running_phase
 from clickhouse_byoc.warehouses.lifecycle.steps import act, halt, wait
@@ -105,5 +105,25 @@ def wait_for_primary(seen: ObservedReplicas, rest: Rest) -> Step | None:
         reason=Reason.PRIMARY_ASLEEP,
         state=State.START,
         message="waiting for the primary of the warehouse to wake up",
+        look_again=seen.limits.look_soon,
+    )
+
+
+def wait_for_quorum(seen: ObservedReplicas, step: Step, quorum: int, now: datetime) -> Step:
+    """Keeps the clients of a waking service waiting until `quorum` replicas can store their
+    inserts. If they take too long, at least the reads are answered."""
+    if step.action is not Action.SERVE or capacity(seen):
+        return step
+    probes = [r.probe for r in seen.replicas if r.usable and r.probe]
+    if sum(not (each.keeper_lost or each.readonly_tables) for each in probes) >= quorum:
+        return step
+    first = min((r.ready_at for r in seen.replicas if r.usable and r.ready_at), default=None)
+    if first is None or now - first >= seen.limits.wait_for_quorum:
+        return step
+    return Step(
+        action=Action.WAIT,
+        reason=Reason.STARTING,
+        state=State.START,
+        message="waiting for another replica, which inserts need",
         look_again=seen.limits.look_soon,
     )

@@ -41,7 +41,7 @@ from clickhouse_byoc.scaling.steps import Operation, Reason, Step
 from clickhouse_byoc.warehouses.admission import Verdict
 from clickhouse_byoc.warehouses.manifests.service import endpoints
 from clickhouse_byoc.warehouses.server.storage_profiles import PROFILES
-from clickhouse_byoc.warehouses.server.zone_safety import quorum_of
+from clickhouse_byoc.warehouses.server.zone_safety import quorum_of, warning_about_replicas
 
 Status = dict[str, Any]
 PHASES = frozenset(phase.value for phase in Phase)
@@ -127,6 +127,7 @@ def service_status(
         image=image,
         version=", ".join(sorted(versions)) or before.version,
         insert_quorum=None if service.awaits_quorum else quorum_of(service),
+        insert_warning=warning_about_replicas(service),
         server_config_id=server_config_id(shared, service.server_config),
         replicas=tuple(replica_status(r, *pods.get(r.rid, ("", ""))) for r in seen.replicas),
         seeds=seeds_status(seen),

@@ -63,7 +63,11 @@ from clickhouse_byoc.warehouses.server.config import TLS_FOLDER, UNFINISHED_QUER
 from clickhouse_byoc.warehouses.server.passwords import COLLECTIONS_KEY, file_for, secret_of
 from clickhouse_byoc.warehouses.server.shared_database import RELOADED_REVISION
 from clickhouse_byoc.warehouses.server.users import users_config
-from clickhouse_byoc.warehouses.server.zone_safety import one_in_each_zone, quorum_of
+from clickhouse_byoc.warehouses.server.zone_safety import (
+    one_in_each_zone,
+    pipe_quorum_of,
+    quorum_of,
+)
 
 CONFIG_FOLDER = "/etc/clickhouse-server"
 PREPROCESSED_FOLDER = f"{DATA_FOLDER}/preprocessed_configs"
@@ -79,7 +83,7 @@ SETTINGS_DIGEST = f"{GROUP}/settings"
 COMPATIBILITY = f"{GROUP}/compatibility"
 DEFAULTS_REVISION = f"{GROUP}/defaults"
 """Annotation on the same ConfigMap: which revision of our reloaded settings it has."""
-QUORUM = f"{GROUP}/insert-quorum"
+QUORUM, PIPE_QUORUM = f"{GROUP}/insert-quorum", f"{GROUP}/pipe-quorum"
 
 SECRET_VARIABLES = {
     "INTERSERVER_PASSWORD": "interserver_password",
@@ -173,6 +177,7 @@ def reloaded_settings(
         DEFAULTS_REVISION: RELOADED_REVISION,
         SETTINGS_DIGEST: settings_digest(service),
         QUORUM: str(quorum_of(service) or ""),
+        PIPE_QUORUM: str(pipe_quorum_of(warehouse, service) or ""),
         COMPATIBILITY: compatibility_for(warehouse, server_image(deployment, warehouse, service)),
     }
 
@@ -188,10 +193,12 @@ def config_files(
     deployment: Deployment, warehouse: Warehouse, service: Service, rid: str
 ) -> dict[str, str]:
     image = server_image(deployment, warehouse, service)
-    held = compatibility_for(warehouse, image)
+    held, quorum = compatibility_for(warehouse, image), pipe_quorum_of(warehouse, service)
     return {
         "config.xml": server_config(deployment, warehouse, service, rid),
-        "users.xml": users_config(warehouse.profile, service, image, compatibility=held),
+        "users.xml": users_config(
+            warehouse.profile, service, image, compatibility=held, pipe_quorum=quorum
+        ),
     }
 
 

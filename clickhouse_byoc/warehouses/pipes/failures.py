@@ -37,6 +37,7 @@ INTERRUPTIONS = frozenset(
     {
         *("KEEPER_EXCEPTION", "NO_ZOOKEEPER", "TABLE_IS_READ_ONLY", "UNKNOWN_STATUS_OF_INSERT"),
         *("QUERY_WAS_CANCELLED", "ABORTED", "TABLE_IS_BEING_RESTARTED", "DEADLOCK_AVOIDED"),
+        "TOO_FEW_LIVE_REPLICAS",
     }
 )
 """These errors hit all tables of a replica alike, so no table keeps the rows."""

@@ -13,6 +13,7 @@ which is created last.
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 
+from clickhouse_byoc.contract.credentials import OPERATOR_USER
 from clickhouse_byoc.contract.pipes.model import (
     COLLECTION_PREFIX,
     LOCAL_DATABASE,
@@ -30,6 +31,8 @@ CREATE_DATABASE = f"CREATE DATABASE IF NOT EXISTS {LOCAL_DATABASE} ENGINE = Memo
 PARTS = ("queue", "feed", "inbox", "rows", "errors", "listener", "schemas")
 """The parts are listed in removal order. A queue that outlives its view can skip a batch."""
 QUEUE, FEED, INBOX, ROWS, ERRORS, LISTENER, SCHEMAS = PARTS
+DEFINER = f"DEFINER = {OPERATOR_USER} SQL SECURITY DEFINER"
+"""With it, the views wait for the service's present quorum: see zone_safety.py."""
 
 ERROR_COLUMNS = {
     "topic": ("String", "_topic"),
@@ -236,7 +239,7 @@ def create_view(
 ) -> str:
     return (
         f"CREATE MATERIALIZED VIEW {names.full(part)} TO {target}"  # noqa: S608 - quoted
-        f" AS {aliases and f'WITH {aliases} '}SELECT {', '.join(selected)}"
+        f" {DEFINER} AS {aliases and f'WITH {aliases} '}SELECT {', '.join(selected)}"
         f" FROM {names.full(read)} AS source"
     )
 

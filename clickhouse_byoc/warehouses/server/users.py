@@ -28,9 +28,15 @@ from clickhouse_byoc.warehouses.server.shared_database import (
 )
 from clickhouse_byoc.warehouses.server.storage_profiles import PROFILES
 from clickhouse_byoc.warehouses.server.xml_document import Node, xml_document
-from clickhouse_byoc.warehouses.server.zone_safety import AWAITS_NEW_TABLES, quorum_settings
+from clickhouse_byoc.warehouses.server.zone_safety import (
+    AWAITS_NEW_TABLES,
+    quorum_settings,
+    required_quorum,
+)
 
 ANY_ENGINE = {"database_replicated_allow_only_replicated_engine": False}
+PIPE_PROFILE = "internal_with_quorum"
+"""The controller's user is the definer of the views of pipes."""
 QUERY_LIMIT = "max_concurrent_queries_for_all_users"
 PRIVATE_NETWORKS = (
     "127.0.0.0/8",
@@ -44,11 +50,19 @@ PRIVATE_NETWORKS = (
 
 
 def users_config(
-    profile: str, service: Service, image: str, *, reloaded: bool = True, compatibility: str = ""
+    profile: str,
+    service: Service,
+    image: str,
+    *,
+    reloaded: bool = True,
+    compatibility: str = "",
+    pipe_quorum: int = 0,
 ) -> str:
     """`reloaded` includes the settings that are no reason to replace a replica."""
     own = profiles(profile, service, image, reloaded=reloaded, compatibility=compatibility)
     own |= buffer_profile(image) if reloaded else {}
+    if pipe_quorum:
+        own[PIPE_PROFILE] = {"profile": "internal", **required_quorum(pipe_quorum)}
     return xml_document(
         "clickhouse",
         {
@@ -57,7 +71,7 @@ def users_config(
             "users": {
                 DEFAULT_USER: administrator("default"),
                 # It restores users, and can only grant what it holds itself.
-                OPERATOR_USER: user("internal")
+                OPERATOR_USER: user(PIPE_PROFILE if pipe_quorum else "internal")
                 | {"networks": {"ip": list(PRIVATE_NETWORKS)}, "named_collection_control": True},
             },
         },

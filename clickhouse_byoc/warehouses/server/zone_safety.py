@@ -1,11 +1,12 @@
 """Inserts that return only when a second replica has their rows: docs/decisions/0178."""
 
 from collections.abc import Mapping
+from dataclasses import replace
 from datetime import timedelta
 from typing import Any
 
 from clickhouse_byoc.contract.limits import INSERT_QUORUM, ZONES
-from clickhouse_byoc.contract.model import Service
+from clickhouse_byoc.contract.model import Service, Warehouse
 from clickhouse_byoc.contract.names import SERVICE_LABEL, SPEC_HASH_LABEL
 from clickhouse_byoc.warehouses.server.xml_document import Node
 
@@ -38,6 +39,32 @@ def quorum_settings(service: Service, *, reloaded: bool) -> dict[str, Node]:
         **({"wait_for_async_insert": True} if service.zone_safe_inserts else {}),
         **({AWAITS_NEW_TABLES: True} if reloaded else {}),
     }
+
+
+def pipe_quorum_of(warehouse: Warehouse, service: Service) -> int:
+    """Returns the quorum of the controller's user. A recovery of Keeper needs none, because it
+    copies rows into tables with one replica."""
+    return 0 if warehouse.recovering else quorum_of(service)
+
+
+def required_quorum(quorum: int) -> dict[str, Node]:
+    """A queue passes the server's own settings to its views. Only a constraint of their definer
+    overrides those."""
+    return {"insert_quorum": quorum, "constraints": {"insert_quorum": {"min": quorum}}}
+
+
+def warning_about_replicas(service: Service) -> str:
+    """Returns what a primary gives up with too few replicas; empty if it has enough. The replicas
+    of the primary also confirm the inserts of secondaries."""
+    quorum, fewest = quorum_of(replace(service, awaits_quorum=False)), min(replica_counts(service))
+    if not service.is_primary or fewest > quorum:
+        return ""
+    return (
+        f"An insert waits for {quorum} replicas. With {fewest}, inserts fail while one is down or"
+        " restarts, unless a secondary runs. Use at least"
+        f" {quorum + 1} replicas, or accept the loss of recent rows with a volume: `byoc service"
+        f" zone-safe-inserts {service.name} off`."
+    )
 
 
 def needs_own_zones(service: Service) -> bool:
