@@ -63,7 +63,7 @@ def swept(stack: Checkout) -> Iterator[Swept]:
     try:
         stack.byoc("warehouse", "create", NAME, "--keeper=1", "--delete-data", "--no-wait").ok()
         small = (f"--warehouse={NAME}", "--memory=8", "--no-wait")
-        stack.byoc("service", "create", WRITER, *small).ok()
+        stack.byoc("service", "create", WRITER, *small, "--replicas=2").ok()
         stack.byoc("service", "create", SLEEPER, *small, "--read-only", "--idle-after=600").ok()
         settle(stack, WRITER, SLEEPER)
         warehouse, _ = read_storage(stack, NAME)

@@ -93,6 +93,7 @@ def unmerged_parts(stack: Checkout) -> Iterator[None]:
     other.command("SYSTEM STOP REPLICATION QUEUES queued")
     try:
         small = {"max_block_size": 1, "min_insert_block_size_rows": 1, "max_insert_threads": 1}
+        small["insert_quorum"] = 0
         writer.command(f"INSERT INTO queued SELECT number FROM numbers({PARTS})", settings=small)
         with pytest.raises(DatabaseError, match="TOO_MANY_PARTS"):
             writer.command("INSERT INTO queued SELECT 1000000")

@@ -86,7 +86,7 @@ class PartReturn:
             self.isolate(on=True)
             try:
                 attach = statements.attach(*self.name, step.part, step.folder)
-                self.run(attach, {"query_id": step.id, "insert_quorum": 0})
+                self.run(attach, {"query_id": step.id})
                 attempts.attached_at[step.id] = now
             except RejectedError:  # the folders show what has happened
                 attempts.refused_at[step.id], refusals = now, refusals + 1
