@@ -60,6 +60,8 @@ class History:
     """When the service ran with all its replicas again, and no change was under way."""
     recovery_s: float
     """The time after each of these moments in which each client must succeed with each action."""
+    refusals_s: Sequence[float] = ()
+    """When the bucket began to refuse requests."""
 
 
 Writes = Mapping[int, Sequence[Operation]]
@@ -85,7 +87,10 @@ class Verdict:
     problems: Sequence[str]
 
 
-COUNTS = ("acknowledged rows", "requests", "failed requests", "wrong reads", *Kind)
+EARLY = "short reads before a block"
+COUNTS = ("acknowledged rows", "requests", "failed requests", "wrong reads", EARLY, *Kind)
+BLOCKED_WITHIN_S = 10
+"""The controller blocks a table only after a server has set a part aside: decision 0177."""
 
 
 def check(history: History) -> Verdict:
@@ -94,7 +99,8 @@ def check(history: History) -> Verdict:
     operations = history.operations
     acknowledged = [each for each in operations if each.result is Result.ACKNOWLEDGED]
     writes = writes_by_row(operations)
-    reads = [read_anomalies(each, writes) for each in acknowledged if each.action is Action.READ]
+    found = [(op, read_anomalies(op, writes)) for op in acknowledged if op.action is Action.READ]
+    reads = [each for read, each in found if not is_early(read, each, history.refusals_s)]
     final = final_anomalies(operations, history.final_rows)
     counts = Counter(
         {
@@ -104,6 +110,7 @@ def check(history: History) -> Verdict:
             "requests": len(operations),
             "failed requests": len(operations) - len(acknowledged),
             "wrong reads": sum(map(bool, reads)),
+            EARLY: len(found) - len(reads),
         }
     )
     for kind in Kind:
@@ -116,6 +123,14 @@ def check(history: History) -> Verdict:
         *map(str, first_of_each_row(each for anomalies in reads for each in anomalies)),
     ]
     return Verdict(counts=counts, problems=problems)
+
+
+def is_early(read: Operation, anomalies: Sequence[Anomaly], refusals_s: Sequence[float]) -> bool:
+    """Checks whether the read only lacks rows, in the first seconds of the bucket's refusals."""
+    is_short = {each.kind for each in anomalies} == {Kind.LOST}
+    return is_short and any(
+        read.end_s >= each and read.start_s < each + BLOCKED_WITHIN_S for each in refusals_s
+    )
 
 
 def writes_by_row(operations: Sequence[Operation]) -> Writes:

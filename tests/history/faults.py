@@ -65,7 +65,7 @@ class Faults:
     table: str
     clients: Sequence[Client]
     chance: random.Random
-    note: Callable[[str], None]
+    note: Callable[..., None]
 
     def apply(self) -> None:
         """Returns when all faults have ended."""
@@ -93,7 +93,7 @@ class Faults:
     def bucket_refuses(self, status: int, code: str) -> Iterator[None]:
         """With empty caches, so that reads need the bucket."""
         with bucket_answers(status, code)(self.target.stack):
-            self.note(f"the bucket answers {status}")
+            self.note(f"the bucket answers {status}", refusal=status)
             end_s = time.monotonic() + REFUSAL_S
             self.tell(self.target.pods(), "SYSTEM DROP FILESYSTEM CACHE")
             yield

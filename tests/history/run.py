@@ -132,6 +132,7 @@ class Run:
             settled_s=settled_s,
             faults_end_s=end_s,
             recovery_s=recovery_s,
+            refusals_s=[each["start_s"] for each in self.notes if "refusal" in each],
         )
 
     def recover(self, moment_s: float, recovery_s: float) -> bool:

@@ -28,6 +28,7 @@ from clickhouse_byoc.warehouses.server.shared_database import (
     BUFFER_PROFILE,
     DATABASE_SETTINGS,
     REPLICATED_TABLE_SETTINGS,
+    RETRY_SETTINGS,
     TABLE_SETTINGS,
     supported_settings,
 )
@@ -272,7 +273,7 @@ def tables(
         "old_parts_lifetime": int(MERGED_PARTS_KEPT.total_seconds()),
     }
     image = server_image(deployment, warehouse, service)
-    settings |= supported_settings(image, TABLE_SETTINGS)
+    settings |= supported_settings(image, TABLE_SETTINGS | ({} if for_hash else RETRY_SETTINGS))
     settings |= dict(PROFILES[warehouse.profile].merge_tree)
     if warehouse.writes_packed_parts:
         settings["min_bytes_for_full_part_storage"] = MAX_PACKED_BYTES

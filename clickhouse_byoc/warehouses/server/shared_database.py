@@ -101,6 +101,15 @@ TABLE_SETTINGS = {
     "search_orphaned_parts_disks": Setting("local", since=(25, 8)),
 }
 
+RETRY_SETTINGS = {
+    # After an outage, each task in a chain of merges and mutations would wait for up to 5 minutes.
+    "max_postpone_time_for_failed_replicated_fetches_ms": Setting(2_000, since=(25, 4)),
+    "max_postpone_time_for_failed_replicated_merges_ms": Setting(5_000, since=(25, 4)),
+    "max_postpone_time_for_failed_replicated_tasks_ms": Setting(5_000, since=(25, 4)),
+    "max_postpone_time_for_failed_mutations_ms": Setting(5_000, since=(24, 2)),
+}
+"""A server reads these when it starts. They are no reason to replace a replica."""
+
 REPLICATED_TABLE_SETTINGS = {
     # A replica that gets a lightweight update before the rows would drop it on all replicas.
     # The controller drops patches instead: see patch_parts.py.
