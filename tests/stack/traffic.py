@@ -92,7 +92,7 @@ class Client:
 
 @dataclass
 class Writer(Client):
-    """Every batch is its own: one that had no answer is said again, and the server knows it."""
+    """Every batch is its own: one that had no answer is said again, with the same token."""
 
     table: str = TABLE
     pause_s: float = 5 * PAUSE_S
@@ -100,7 +100,9 @@ class Writer(Client):
 
     def statement(self) -> str:
         rows = ",".join(f"('{self.name}',{self.answered},{n})" for n in range(BATCH))
-        return f"INSERT INTO {self.table} VALUES {rows}"
+        token = f"insert_deduplication_token = '{self.name}-{self.answered}'"
+        settings = f"SETTINGS {token}, deduplicate_insert = 'enable'"
+        return f"INSERT INTO {self.table} {settings} VALUES {rows}"
 
     def check(self, answer: str) -> None:
         if answer:
