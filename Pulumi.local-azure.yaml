@@ -57,7 +57,7 @@ config:
       services:
         - name: primary
           role: primary
-          replicas: 2
+          replicas: 2 # 3 by default; here the replica of reports is the third that confirms inserts
           memoryGib: 8
         - name: reports
           role: secondary

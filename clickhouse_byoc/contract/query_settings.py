@@ -74,7 +74,9 @@ QUERY_SETTINGS: Sequence[QuerySetting] = (
     QuerySetting(name="deduplicate_insert", default="disable", choices=("enable", "disable"),
                  description="Skip an INSERT that has no token and equals a recent one.",
                  warning="Equal events, and rows that are deleted and loaded again, are lost."),
-    setting("insert_quorum", 0, "Replicas that must have the rows before an INSERT succeeds."),
+    setting("insert_quorum", 0,
+            "Replicas that must have the rows before an INSERT succeeds. If it is not set,"
+            " zoneSafeInserts decides, which by default means 2."),
     setting("select_sequential_consistency", 0, "With insert_quorum: read only confirmed rows."),
     setting("join_use_nulls", False, "Fill missing cells of a JOIN with NULL."),
     setting("final", False, "Apply FINAL to every table of a query."),

@@ -166,6 +166,25 @@ def test_only_new_services_get_the_policy_balanced(play: Play, byoc: Byoc) -> No
     assert policies == ["classic", "balanced", "classic"]
 
 
+def test_only_the_choice_of_too_few_replicas_gets_a_warning(play: Play, byoc: Byoc) -> None:
+    def warns(*words: str) -> bool:
+        return "inserts fail while one is down" in byoc("service", *words, "--no-wait").ok().err
+
+    assert not warns("scale", "primary", "--replicas", "3")
+    assert warns("scale", "primary", "--replicas", "2")
+    assert not warns("restart", "primary")
+    assert not warns("zone-safe-inserts", "primary", "off")
+    assert play.read("primary")["spec"]["zoneSafeInserts"] is False
+    assert warns("zone-safe-inserts", "primary", "default")
+    assert "zoneSafeInserts" not in play.read("primary")["spec"]
+    assert not warns("create", "writer", "--warehouse", "main")
+
+
+def test_a_manifest_without_replicas_gets_three(play: Play) -> None:
+    play.make(SERVICE, "plain", {key: each for key, each in PRIMARY.items() if key != "replicas"})
+    assert play.read("plain")["spec"]["replicas"] == 3
+
+
 def test_a_deployment_that_does_not_know_balanced_still_gets_new_services(
     play: Play, byoc: Byoc, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -57,6 +57,9 @@ included parts are read when the backup has ended."""
 MIN_MERGE_POOL, MERGES_PER_THREAD = 16, 2
 """The server's defaults. It does not start if its thresholds for tables, of up to 25 free slots,
 exceed threads x merges per thread."""
+MIN_FETCH_POOL, FORMER_MIN_FETCH_POOL = 16, 8
+"""Each insert waits for a fetch, which mostly waits for the bucket. The hash of a replica's
+definition keeps the former value, because the larger pool is no reason to replace it."""
 
 METADATA_HEADERS = (
     "(?i)(metadata|metadata-flavor|x-google-metadata-request|x-aws-ec2-metadata-token[a-z-]*)(:.*)?"
@@ -103,7 +106,7 @@ def server_config(
             **({} if for_hash else {"buffer_profile": BUFFER_PROFILE}),
             # A name of its own keeps the rules of a user from replacing this one.
             "http_forbid_headers": {"header_regexp_metadata": METADATA_HEADERS},
-            **resources(service.size),
+            **resources(service.size, for_hash=for_hash),
             **shutdown(),
             **data_keys(warehouse),
             **tables(deployment, warehouse, service, rid, for_hash=for_hash),
@@ -219,10 +222,11 @@ def users(warehouse: Warehouse) -> Mapping[str, Node]:
     }
 
 
-def resources(size: Size) -> Mapping[str, Node]:
+def resources(size: Size, *, for_hash: bool) -> Mapping[str, Node]:
     """Shares of the pod's memory and CPUs, set explicitly so that the server does not derive them
     from the node."""
     memory = size.memory_bytes
+    min_fetches = FORMER_MIN_FETCH_POOL if for_hash else MIN_FETCH_POOL
     return {
         "max_server_memory_usage": memory * 9 // 10,
         "mark_cache_size": memory // 20,
@@ -237,7 +241,7 @@ def resources(size: Size) -> Mapping[str, Node]:
         "max_connections": 1024 + 256 * size.cpus,
         "background_pool_size": max(MIN_MERGE_POOL, 2 * size.cpus),
         "background_merges_mutations_concurrency_ratio": MERGES_PER_THREAD,
-        "background_fetches_pool_size": max(8, 2 * size.cpus),
+        "background_fetches_pool_size": max(min_fetches, 2 * size.cpus),
         "background_move_pool_size": 2,
         "background_common_pool_size": max(4, size.cpus),
         "background_schedule_pool_size": max(16, 8 * size.cpus),
