@@ -222,7 +222,7 @@ def users(warehouse: Warehouse) -> Mapping[str, Node]:
     }
 
 
-def resources(size: Size, *, for_hash: bool) -> Mapping[str, Node]:
+def resources(size: Size, *, for_hash: bool = False) -> Mapping[str, Node]:
     """Shares of the pod's memory and CPUs, set explicitly so that the server does not derive them
     from the node."""
     memory = size.memory_bytes
