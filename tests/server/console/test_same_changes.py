@@ -64,6 +64,7 @@ def creation(name: str, **more: Any) -> Request:
     body = {"name": name, "provider": "aws", "region": "eu-central-1", "dataWarehouseId": "{lake}"}
     body |= {"isReadonly": True, "numReplicas": 2, "idleTimeoutMinutes": 20}
     typed = {"name": name, "warehouse": "{lake}", "access": "readOnly", "idle": "20"}
+    typed["replicas"] = "2"
     return Request(
         command=f"create {name} {options} --no-wait",
         api=("POST", "", body | {"ipAccessList": [{"source": "192.0.2.7"}]}),
