@@ -28,6 +28,7 @@ ANSWERS = {
     "<namespace/name of a Secret with access_key_id and secret_access_key>": "storage/bucket-keys",
     "  byoc:warehouses:": "  byoc:monitoring: {enabled: false}\n  byoc:warehouses:",
     "      services:": "      keeper: {replicas: 1}\n      services:",
+    "replicas: 3": "replicas: 2",  # the nodes share one machine
 }
 CHECKS = ("dns", "object-storage", "sql-isolation", "inbound-policy", "outbound-policy", "backup")
 
