@@ -68,6 +68,7 @@ VALUES: Mapping[str, Sequence[Any]] = {
     ],
     "endpoints.privateSourceRanges": [["10.200.0.0/16"]],
     "storage.backupLockDays": [7],
+    "retention.backupDays": [90],
     "monitoring.fullResolutionDays": [60],
     "monitoring.compactorVolumeGib": [200],
     "monitoring.scrapeTokens": [Secret("a-token-that-is-long-enough-0123456789")],
