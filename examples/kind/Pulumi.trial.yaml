@@ -20,4 +20,4 @@ config:
     - name: main
       keeper: {replicas: 3, memoryGib: 1}
       services:
-        - {name: primary, role: primary}
+        - {name: primary, role: primary, replicas: 2} # a third would not fit into 4 CPUs
