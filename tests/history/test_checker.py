@@ -6,7 +6,16 @@ from dataclasses import replace
 
 import pytest
 
-from tests.history.checker import Action, History, Kind, Operation, Result, check, unrecovered
+from tests.history.checker import (
+    EARLY,
+    Action,
+    History,
+    Kind,
+    Operation,
+    Result,
+    check,
+    unrecovered,
+)
 
 OK, FAILED, UNKNOWN = Result.ACKNOWLEDGED, Result.FAILED, Result.UNKNOWN
 
@@ -175,3 +184,14 @@ def test_a_service_that_refuses_everything_does_not_pass() -> None:
         for moment in ("the faults", "the service settled")
         for action in sorted(Action)
     ]
+
+
+@pytest.mark.parametrize(
+    ("at_s", "rows", "early"), [(18, (), 0), (20, (), 1), (29, (), 1), (30, (), 0), (20, (1, 1), 0)]
+)
+def test_a_read_may_lack_rows_only_just_after_the_bucket_begins_to_refuse(
+    at_s, rows, early
+) -> None:
+    verdict = check(replace(history(insert(0), read(at_s, *rows), first=[1]), refusals_s=[20]))
+    assert (verdict.counts[EARLY], verdict.counts["wrong reads"]) == (early, 1 - early)
+    assert bool(verdict.problems) != early
