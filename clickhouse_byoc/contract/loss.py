@@ -42,7 +42,7 @@ class TableLoss:
     awaited: Annotated[
         tuple[str, ...], Field("Parts that a replica has set aside, and still lacks.")
     ] = ()
-    accepted: Annotated[int, Field("Number of these whose loss is acknowledged in advance.")] = 0
+    accepted: Annotated[int, Field("Number of parts whose loss is accepted in advance.")] = 0
     acknowledged: Annotated[tuple[str, ...], Field("Parts of the last acknowledgement.")] = ()
     """The servers' logs still name them."""
     dropped: Annotated[bool, Field("Whether every running replica has lost the table.")] = False

@@ -17,6 +17,7 @@ from clickhouse_byoc.controller.health.part_watch import PartWatch
 from clickhouse_byoc.controller.kubernetes.client import WAREHOUSE
 from clickhouse_byoc.warehouses.loss import statements
 from clickhouse_byoc.warehouses.loss.record import acknowledged, with_dropped
+from clickhouse_byoc.warehouses.loss.returning import read_queue
 from clickhouse_byoc.warehouses.server.drafts import DRAFTS
 from clickhouse_byoc.warehouses.server.stopped_databases import (
     STOPPED,
@@ -33,18 +34,20 @@ PART = "202601_0_0_0"
 
 @dataclass
 class FakeKeeper:
-    """It has permissions, and an empty journal."""
-
+    nodes: set[str] = field(default_factory=set)
     permissions: dict[str, int] = field(default_factory=dict)
 
     def permit(self, permissions: Mapping[str, int]) -> None:
         self.permissions |= permissions
 
     def children(self, path: str) -> list[str]:
-        return []
+        below = (
+            each.removeprefix(f"{path}/") for each in self.nodes if each.startswith(f"{path}/")
+        )
+        return sorted({each.partition("/")[0] for each in below})
 
-    def get_all(self, paths: list[str]) -> list[None]:
-        return [None] * len(paths)
+    def get_all(self, paths: list[str]) -> list[bool]:
+        return [path in self.nodes for path in paths]
 
 
 @dataclass(kw_only=True)
@@ -89,6 +92,7 @@ class Lake:
             statements.PATHS: [table],
             statements.BLOCKED: [table] * self.is_blocked,
             statements.VIEWS: [],
+            read_queue("shop", "sales"): [{"type": "GET_PART", "name": p} for p in self.awaited],
             statements.PARTS_BESIDE_WANTED: [],
             statements.BROKEN_PARTS: [{"id": "u", "name": f"broken_{each}"} for each in broken],
             statements.WANTED_PARTS: [{"id": "u", "name": each} for each in self.awaited],
@@ -233,6 +237,25 @@ def test_a_part_is_given_up_only_after_an_acknowledgement_or_without_any_copy(la
     assert not lake.may_give_up
     lake.survey(rounds=2)
     assert lake.may_give_up
+
+
+@pytest.mark.parametrize(
+    ("nodes", "is_loss"),
+    [
+        (["quorum/failed_parts"], False),
+        (["quorum/parallel"], False),
+        (["quorum/parallel", "replicas/other/parts"], True),
+        ([], True),
+    ],
+)
+def test_a_part_that_never_had_its_quorum_is_no_loss(lake: Lake, nodes, is_loss: bool) -> None:
+    lake.keeper.nodes = {f"/t/{each}/{PART}" for each in nodes}
+    lake.awaited, lake.checking = [PART], 1
+    lake.survey(rounds=4)
+    assert lake.may_give_up and not lake.is_blocked
+    lake.awaited, lake.checking = [], 0
+    lake.lose(PART, on=())
+    assert bool(lake.survey().open_tables) == lake.is_blocked == is_loss
 
 
 def test_the_watch_protects_a_new_table_and_blocks_it_without_the_survey(lake: Lake) -> None:

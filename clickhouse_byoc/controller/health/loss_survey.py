@@ -9,15 +9,15 @@ from functools import partial
 
 from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.common.redaction import redacted
-from clickhouse_byoc.contract.loss import MAX_NOTES, Loss, LostPart, TableLoss
+from clickhouse_byoc.contract.loss import MAX_NOTES, Loss, LostPart
 from clickhouse_byoc.contract.model import Warehouse
 from clickhouse_byoc.contract.names import WAKE
 from clickhouse_byoc.contract.schemas.records import write
 from clickhouse_byoc.controller.clickhouse.missing_parts import read_replica
 from clickhouse_byoc.controller.clickhouse.sql_client import RejectedError, Sql, SqlError
 from clickhouse_byoc.controller.cluster import Cluster, Key, Login
-from clickhouse_byoc.controller.health.healing import Healing, Replicas
-from clickhouse_byoc.controller.health.rounds import Checks, logged_failure, run_logged
+from clickhouse_byoc.controller.health.healing import Findings, Healing, Replicas
+from clickhouse_byoc.controller.health.rounds import Checks, run_logged
 from clickhouse_byoc.controller.health.table_checks import TableChecks
 from clickhouse_byoc.controller.health.table_guard import TableGuard
 from clickhouse_byoc.controller.keeper_recovery.keeper_client import KeeperSession, keeper_session
@@ -30,7 +30,6 @@ from clickhouse_byoc.warehouses.loss.record import (
     Reports,
     TableReport,
     acknowledged,
-    with_doubtful_part,
     with_dropped,
     with_reports,
 )
@@ -147,14 +146,19 @@ class LossSurvey:
         """Returns the warehouse with the record as it is afterwards."""
         healing, now = self.memory_of(warehouse).healing, self.clock()
 
-        def record_doubt(table: TableLoss, part: LostPart) -> None:
+        def record(change: Callable[[Loss], Loss]) -> None:
             nonlocal warehouse
-            warehouse = self.record(warehouse, with_doubtful_part(warehouse.loss, table, part, now))
+            warehouse = self.record(warehouse, change(warehouse.loss))
 
-        with logged_failure(warehouse.name):
-            healing.heal(
-                login, warehouse.loss, replicas, reports, now=now, record_doubt=record_doubt
-            )
+        found = Findings(
+            login=login,
+            loss=warehouse.loss,
+            replicas=replicas,
+            reports=reports,
+            now=now,
+            record=record,
+        )
+        run_logged(warehouse.name, partial(healing.heal, found))
         services = {service.name: service for service, _ in replicas}
         has_writer = any(one.seen.rid in reports and not its.read_only for its, one in replicas)
         for name in services if healing.awaited and not has_writer else ():

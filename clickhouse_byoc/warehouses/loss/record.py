@@ -96,7 +96,7 @@ def updated_table(table: TableLoss, seen: Sequence[TableReport], room: int) -> T
         lost=lost,
         parts=(*table.parts, *(LostPart(name=name) for name in new)),
         awaited=awaited,
-        accepted=max(table.accepted - more, 0) if awaited else 0,
+        accepted=max(table.accepted - more, 0) if awaited or any(e.checking for e in seen) else 0,
     )
 
 
@@ -104,9 +104,21 @@ def with_doubtful_part(loss: Loss, table: TableLoss, part: LostPart, now: dateti
     """Records a part whose rows may be back under another name, so that no other copy returns."""
     if part in table.parts:
         return loss
-    tables = {each.uuid: each for each in loss.tables}
-    tables[table.uuid] = replace(table, lost=table.lost + 1, parts=(*table.parts, part))
-    return replace(loss, tables=tuple(tables.values()), since=loss.since or now)
+    changed = replace(table, lost=table.lost + 1, parts=(*table.parts, part))
+    return replace(with_table(loss, changed), since=loss.since or now)
+
+
+def with_failed_inserts(loss: Loss, table: TableLoss, parts: Collection[str]) -> Loss:
+    """Accepts the loss of parts whose inserts no client has had acknowledged. A replica that has
+    joined since does not know that, and gives them up like any other."""
+    new = [part for part in parts if part not in table.acknowledged]
+    names = (*table.acknowledged, *new)[-MAX_PARTS:]
+    return with_table(loss, replace(table, acknowledged=names, accepted=table.accepted + len(new)))
+
+
+def with_table(loss: Loss, table: TableLoss) -> Loss:
+    tables = {each.uuid: each for each in loss.tables} | {table.uuid: table}
+    return replace(loss, tables=tuple(tables.values()))
 
 
 def with_dropped(loss: Loss, databases: Sequence[StoppedDatabase], now: datetime) -> Loss:
