@@ -65,6 +65,7 @@ def test_an_erasure_that_has_used_its_requests_is_not_finished(
     world: World, cloud: Cloud, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("clickhouse_byoc.clouds.aws.backup_store.PAGES_AT_ONCE", 1)
+    monkeypatch.setenv("MOTO_S3_DEFAULT_MAX_KEYS", "5")
     monkeypatch.setattr("clickhouse_byoc.clouds.gcp.backup_store.BATCHES_AT_ONCE", 3)
     for number in range(8):
         world.put(f"lake/backups/large/{number}", b"")

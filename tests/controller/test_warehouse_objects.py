@@ -84,6 +84,7 @@ DAMAGE = {
 @pytest.mark.parametrize("damage", DAMAGE.values(), ids=DAMAGE.keys())
 def test_a_damaged_secret_is_restored_with_a_warning(lake: Stage, damage: Any) -> None:
     before = data(lake)
+    lake.kube.events.clear()
     lake.kube.patch(*SECRET, {"data": damage})
     settle(lake)
     assert (data(lake), warnings(lake)) == (before, ["CredentialsRestored"])
