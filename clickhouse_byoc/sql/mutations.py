@@ -54,6 +54,12 @@ def attaches(statement: Statement) -> bool:
     return named and not uses_local_parts(statement)
 
 
+def attaches_parts(statement: Statement) -> bool:
+    """Checks whether the statement only attaches single parts."""
+    starts = [command.start for command in commands_of(statement)]
+    return bool(starts) and all(statement.has_words(start, b"ATTACH", b"PART") for start in starts)
+
+
 def detaches(statement: Statement) -> bool:
     starts = (command.start for command in commands_of(statement))
     return any(statement.has_words(start, b"DETACH", b"PARTITION") for start in starts)

@@ -26,6 +26,7 @@ from clickhouse_byoc.sql.forms import (
     select,
 )
 from clickhouse_byoc.sql.mutations import own_settings, starts_settings, uses_local_parts
+from clickhouse_byoc.sql.partition_copies import copy_partitions, copying_commands, may_skip_parts
 from clickhouse_byoc.sql.populate import populated_view
 from clickhouse_byoc.sql.refusals import UNKNOWN_STORAGE, shared_form
 from clickhouse_byoc.sql.sources import await_sources, possible_names
@@ -77,6 +78,10 @@ def find_steps(
     if parts := split_alter(statement):
         table = yield from resolve_table(statement, 2, context)
         return table.database, alter_table(typed, table, parts)
+    if commands := copying_commands(statement):
+        table = yield from resolve_table(statement, 2, context)
+        if (yield from may_skip_parts(table)):
+            return table.database, copy_partitions(table, commands)
     if parts := split_rename(statement):
         first = 2 + 2 * statement.has_words(2, b"IF", b"EXISTS")
         table = yield from resolve_table(statement, first, context)

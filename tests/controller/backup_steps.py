@@ -33,8 +33,8 @@ def restored(stage: Stage) -> dict[str, Any]:
     return stage.status("pond", "Warehouse").get("restore") or {}
 
 
-def fill_pond(stage: Stage, **source: Any) -> None:
-    spec = {"disk": "volume", "restoreFrom": source}
+def fill_pond(stage: Stage, version: str = "", **source: Any) -> None:
+    spec = {"disk": "volume", "restoreFrom": source} | ({"version": version} if version else {})
     stage.kube.person_makes("Warehouse", "pond", spec)
     primary = {"warehouse": "pond", "role": "primary", "replicas": 2, "memory": SMALL}
     stage.kube.person_makes("Service", "pool", primary)

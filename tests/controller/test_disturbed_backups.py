@@ -57,6 +57,22 @@ def test_a_backup_without_an_object_is_restored_but_not_called_equal(lake: Stage
     assert {name for _, name, _ in lake.backup_sql.prepared} == {"default", "sales"}
 
 
+@pytest.mark.parametrize(("version", "doubts"), [("26.3.16.13", 1), ("26.3.16.14", 0)])
+def test_a_version_that_drops_equal_parts_needs_statistics(
+    lake: Stage, version: str, doubts: int
+) -> None:
+    fill_pond(lake, version, location=location_of(lake))
+    assert len(ended(lake).get("differing") or ()) == doubts
+
+
+def test_a_table_that_lacks_a_part_differs(lake: Stage) -> None:
+    lake.backup_sql.restored = [replace(ORDERS, rows=500, checksum="05")]
+    fill_pond(lake, backup="first")
+    assert ended(lake)["differing"] == [
+        "default.orders: 500 rows in 1 parts; the backup has 1000 in 1"
+    ]
+
+
 @pytest.mark.parametrize("why", ["/.backup does not exist", "access denied"])
 def test_a_location_that_cannot_be_read_is_tried_again_after_a_pause(lake: Stage, why: str) -> None:
     store = lake.backup_sql.store

@@ -191,7 +191,7 @@ def detach(model: Model) -> Iterator[str]:
         table.detached = True
         yield f"DETACH TABLE {table}{model.pick((' PERMANENTLY', ' PERMANENTLY', ''))}"
     elif (partition := model.pick(range(3))) not in table.detached_partitions:
-        if table.has_repeats:  # docs/clients-reference.md: ATTACH leaves an equal part detached
+        if table.has_repeats and model.address is Address.INSIDE:  # docs/clients-reference.md
             return
         table.detached_partitions.append(partition)
         if table.patchable:  # otherwise it is refused until a merge happens to apply them

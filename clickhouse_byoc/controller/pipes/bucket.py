@@ -128,6 +128,7 @@ class BucketDriver:
         slow = replace(queues, sql=self.slow_sql)
         with self.keeper(warehouse) as keeper:
             progress = read_progress(keeper, pipe)
+            loads_copies = loads_file_by_file(keeper, pipe)
             newest = listing["newest"] or ""
             auditor = FileAuditor(queues=slow, peer=peer, keeper=keeper, newest=newest)
             if files.has_too_many_files(listing, progress):
@@ -139,6 +140,7 @@ class BucketDriver:
         omissions, source = examine_omissions(slow, peer, progress), source_of(pipe)
         keeper_gib = warehouse.keeper.memory_gib
         counted = files.count_files(listing, progress, source, omissions, audit, keeper_gib)
+        counted = replace(counted, identical=0) if loads_copies else counted
         return replace(counted, overwritten=count, overwritten_keys=keys, long_fields=longs)
 
     def start(self, site: Site) -> None:
@@ -153,6 +155,11 @@ class BucketDriver:
         queues.prepare(connection, tables.managed_tables(pipe))
         with self.keeper(site.warehouse) as keeper:
             require_progress(keeper, pipe)
+            # A pipe keeps its kind of token, by which the table knows a file that is read again.
+            is_new = keeper.get(queues.names.keeper_path) is None
+            if is_new and tables.may_load_file_by_file(pipe) and self.may_meet_copies(queues):
+                keeper.put(queues.names.file_by_file_path, b"")
+            defaults = tables.FILE_BY_FILE if loads_file_by_file(keeper, pipe) else {}
             if not queues.silent:
                 release_files(keeper, pipe)
             progress = read_progress(keeper, pipe)
@@ -162,7 +169,7 @@ class BucketDriver:
                 compare_versions(keeper, pipe, {}, progress)
         keep = queues.names.collection(queues.digest)
         layout = queues.read_layout()
-        statements = tables.bucket_tables(layout, queues.digest, mark_of(queues, layout))
+        statements = tables.bucket_tables(layout, queues.digest, mark_of(queues, layout), defaults)
         for peer in (each for each in site.serving if each in queues.present):
             try:
                 queues.create(peer, statements)
@@ -174,6 +181,18 @@ class BucketDriver:
                 queues.create(peer, statements)
         with suppress(RejectedError):  # at the latest with the pipe
             queues.drop_collections(queues.answering_replica(), keep=keep)
+
+    def may_meet_copies(self, queues: QueueTables) -> bool:
+        """Checks whether two files of the pipe may have the same bytes."""
+        pipe = queues.site.pipe
+        if source_of(pipe).continuous:
+            return True
+        query, peer = files.listing_query(pipe, queues.digest), queues.answering_replica()
+        try:
+            [listing] = self.slow_sql.rows(queues.login, peer.address, query)
+        except SqlError:  # the next listing reports it
+            return True
+        return bool(listing["listed"] > listing["contents"])
 
     def halt(self, site: Site) -> None:
         QueueTables(sql=self.sql, site=site).halt()
@@ -192,6 +211,11 @@ class BucketDriver:
 def source_of(pipe: Pipe) -> BucketSource:
     assert isinstance(pipe.source, BucketSource)
     return pipe.source
+
+
+def loads_file_by_file(keeper: KeeperSession, pipe: Pipe) -> bool:
+    node = tables.Names(pipe).file_by_file_path
+    return tables.may_load_file_by_file(pipe) and keeper.get(node) is not None
 
 
 def with_fields(pipe: Pipe, reading: Reading, found: files.Files) -> Reading:
@@ -227,7 +251,7 @@ def record_columns(keeper: KeeperSession, queues: QueueTables, peer: Peer, layou
     names = queues.names
     trial, path = f"{names.keeper_folder}/trial", f"{names.keeper_path}/metadata"
     keeper.delete_tree(trial)
-    queues.define(peer, tables.create_bucket_queue(layout, queues.digest, trial))
+    queues.define(peer, tables.create_bucket_queue(layout, queues.digest, trial, {}))
     new, old = keeper.get(f"{trial}/metadata"), keeper.get(path)
     queues.define(peer, tables.remove_table(layout.pipe, tables.QUEUE))
     if new and old:

@@ -33,6 +33,7 @@ from clickhouse_byoc.warehouses.backups.restore import (
     RestoreStep,
     choose,
     compare,
+    doubts_without_statistics,
     fail_or_retry,
     next_restore_step,
 )
@@ -269,7 +270,8 @@ def compare_with_backup(
         more = " and more" if ended.differing[MAX_LISTED_NAMES:] else ""
         return ended.because(RestoreReason.MISSING, f"missing or not whole: {lacking}{more}")
     if source is None or found is None:
-        return ended.because(
+        doubts = (text for p in view.everywhere for text in doubts_without_statistics(p.image))
+        return ended.with_differing(doubts).because(
             RestoreReason.NOT_COMPARED, "the backup has no table statistics to compare with"
         )
     if seen.differing:

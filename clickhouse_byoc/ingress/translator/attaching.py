@@ -1,4 +1,4 @@
-"""Fails an ATTACH PARTITION whose detached data is missing, outdated or not all attached.
+"""Fails an ATTACH PARTITION whose detached data is missing or outdated, and attaches equal parts.
 
 A new replica copies no detached parts, and one that slept detaches what it had before. The server
 takes both for success. The statement is not sent elsewhere: what another replica has may be the
@@ -12,7 +12,18 @@ from collections.abc import Mapping, Sequence
 from clickhouse_byoc.ingress.directory import Replica
 from clickhouse_byoc.ingress.translator.client import Client
 from clickhouse_byoc.sql.context import Table
-from clickhouse_byoc.sql.forms import ACCESS_DENIED, StepError, Steps, failure, select_rows
+from clickhouse_byoc.sql.forms import (
+    ACCESS_DENIED,
+    Cleanup,
+    Remainder,
+    StepError,
+    Steps,
+    failure,
+    run,
+    select,
+    select_rows,
+)
+from clickhouse_byoc.sql.statement import quote
 
 NO_SUCH_DATA_PART, DUPLICATE_DATA_PART = "232", "235"
 NOT_COMPARED = (
@@ -27,13 +38,14 @@ WHERE (database, table) = %s AND reason = '' AND max_block_number IS NOT NULL
 GROUP BY partition_id
 )"""
 DETACHED_COUNTS = b"""(
-SELECT partition_id, count() AS parts FROM system.detached_parts
-WHERE (database, table) IN [%s] AND reason = '' GROUP BY partition_id
+SELECT database, table, partition_id, count() AS parts FROM system.detached_parts
+WHERE (database, table) IN [%s] AND reason = '' GROUP BY database, table, partition_id
 )"""
+WINDOW = b"replicated_deduplication_window"
+OWN_WINDOW = b"any(extract(engine_full, ' %s = ([^,]+)'))" % WINDOW
 EQUAL_PARTS = (
-    "Some parts are still detached, because they have the same rows as one that was attached"
-    " (partition IDs {}). To attach them, set the table's replicated_deduplication_window to 0,"
-    " repeat the statement, and reset that setting."
+    "Parts are still detached, because they have the same rows as one that was attached. To attach"
+    f" them, set the table's {WINDOW.decode()} to 0, repeat the statement, and reset that setting."
 )
 NOT_VISIBLE = (
     "The table has as many rows as before, and it is unknown whether another replica has the"
@@ -42,8 +54,15 @@ NOT_VISIBLE = (
 )
 Versions = Mapping[tuple[Table, str], int]
 """Maps each detached partition to the block number of its last insert or mutation."""
+Counts = Mapping[tuple[Table, str], int]
+"""Maps each detached partition to its number of parts."""
 Holders = Sequence[tuple[Replica, Versions]]
 """The detached data of each other replica that takes writes."""
+
+
+class Completion(Remainder):
+    """An ATTACH of the parts that the client's statement has left. The replicas are not compared
+    again, because the others may still have all detached parts."""
 
 
 def check_current(own: Versions, others: Holders) -> None:
@@ -88,19 +107,48 @@ def detached_versions(tables: Sequence[Table]) -> Steps[Versions | None]:
     return found
 
 
-def count_detached(tables: Sequence[Table]) -> Steps[dict[str, int]]:
-    """Returns the number of detached parts in each partition."""
+def count_detached(tables: Sequence[Table]) -> Steps[Counts]:
     source = DETACHED_COUNTS % b", ".join(table.pair for table in tables)
-    rows = yield from select_rows(source, b"partition_id", b"parts")
-    return {partition: int(parts) for partition, parts in rows}
+    rows = yield from select_rows(source, b"database", b"table", b"partition_id", b"parts")
+    return {(Table(database=db, name=name), key): int(parts) for db, name, key, parts in rows}
 
 
-def check_whole(tables: Sequence[Table], before: Mapping[str, int]) -> Steps[None]:
-    """Raises StepError if a partition was attached only in part. A table with a deduplication
-    window attaches only one of several equal parts, whatever the settings of the query."""
+def attach_equal_parts(tables: Sequence[Table], before: Counts) -> Steps[None]:
+    """Completes the partitions that were attached only in part. A table with a deduplication window
+    attaches only one of several equal parts, whatever the settings of the query."""
     after = yield from count_detached(tables)
-    if left := sorted(each for each, parts in after.items() if parts < before.get(each, 0)):
-        raise failure(DUPLICATE_DATA_PART, EQUAL_PARTS.format(", ".join(left[:5])))
+    left = [key for key, parts in after.items() if parts < before.get(key, 0)]
+    for table in sorted({table for table, _ in left}):
+        commands = (b"ATTACH PARTITION ID " + quote(id_.encode()) for t, id_ in left if t == table)
+        yield from alter_without_window(table, b", ".join(commands))
+    if left and not (yield from count_detached(tables)).keys().isdisjoint(left):
+        raise failure(DUPLICATE_DATA_PART, EQUAL_PARTS)
+
+
+def alter_without_window(table: Table, commands: bytes) -> Steps[None]:
+    """A window of 0 may be that of another such statement, which will restore it."""
+    alter = b"ALTER TABLE %s " % table
+    window = yield from select(OWN_WINDOW, b"system.tables WHERE (database, name) = " + table.pair)
+    if window == "0":
+        yield from run(Completion(alter + commands))
+        return
+    modify = alter + b"MODIFY SETTING %s = " % WINDOW
+    restore = modify + window.encode() if window else alter + b"RESET SETTING " + WINDOW
+    reply = yield Remainder(modify + b"0")
+    if reply.code == ACCESS_DENIED:
+        raise failure(DUPLICATE_DATA_PART, EQUAL_PARTS)
+    reply = reply if reply.code else (yield Completion(alter + commands))
+    if (restored := (yield Cleanup(restore, database=table.database))).code:
+        reply = reply if reply.code else restored
+        reply = reply.with_note(f"The table may now ignore tokens. Run: {restore.decode()}")
+    if reply.code:
+        raise StepError(reply.with_note("At least some of the parts were attached."))
+
+
+def check_part_attached(tables: Sequence[Table], before: Counts) -> Steps[None]:
+    """The equal part may be this one, attached on another replica. So it is not forced."""
+    if before and (yield from count_detached(tables)) == before:
+        raise failure(DUPLICATE_DATA_PART, EQUAL_PARTS)
 
 
 def count_rows(tables: Sequence[Table]) -> Steps[list[list[str]]]:

@@ -9,10 +9,12 @@ from functools import partial
 
 from clickhouse_byoc.ingress.translator.answers import Answer
 from clickhouse_byoc.ingress.translator.attaching import (
+    Completion,
+    attach_equal_parts,
     check_attached,
     check_current,
+    check_part_attached,
     check_rows_changed,
-    check_whole,
     count_detached,
     count_rows,
     detached_versions,
@@ -64,6 +66,7 @@ from clickhouse_byoc.sql.mutations import (
     EVERY_REPLICA,
     SYNC_SETTINGS,
     attaches,
+    attaches_parts,
     detaches,
     is_mutation,
     reads_dictionaries,
@@ -195,8 +198,10 @@ async def change(client: Client, form: Form, statement: Statement | None = None)
         client = client.with_settings(dict.fromkeys(high, "1"))
         statement = await compute(form.text, partial(with_local_sync, statement))
     client = client.with_settings(form.settings)
-    if isinstance(form, Copy):
+    if isinstance(form, Copy | Completion):
         answer = await client.run(form)
+    elif attaches_parts(statement):
+        answer = await attach_part(client, statement)
     else:
         answer = await (attach if attaches(statement) else run_change)(client, statement)
     if answer.ok and (listings := entity_listings(statement)):
@@ -247,10 +252,20 @@ async def attach(client: Client, statement: Statement) -> Answer:
     check_current(before, others)
     parts = await client.ask(count_detached(tables)) if before else {}
     answer = await run_until_accepted(client, Form(statement.text))
+    if answer.ok and parts:
+        await run_steps(client.with_settings(WHOLE_ANSWER), attach_equal_parts(tables, parts))
     if answer.ok:
         check_attached(before, await client.ask(detached_versions(tables)), others)
-    if answer.ok and parts:
-        await client.ask(check_whole(tables, parts))
+    return answer
+
+
+async def attach_part(client: Client, statement: Statement) -> Answer:
+    tables = (await client.ask(find_sources(statement, client.context))).replicated
+    is_visible = await client.ask(detached_versions(tables))
+    parts = await client.ask(count_detached(tables)) if is_visible else {}
+    answer = await run_change(client, statement)
+    if answer.ok:
+        await client.ask(check_part_attached(tables, parts))
     return answer
 
 

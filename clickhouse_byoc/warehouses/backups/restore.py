@@ -6,6 +6,7 @@ from datetime import datetime, timedelta
 from enum import StrEnum
 
 from clickhouse_byoc.contract.backup import Backup, TableFigures
+from clickhouse_byoc.contract.image_names import release_of, tag_of
 from clickhouse_byoc.contract.restore import (
     Restore,
     RestoreFrom,
@@ -13,9 +14,17 @@ from clickhouse_byoc.contract.restore import (
     RestoreReason,
     RestoreStage,
 )
+from clickhouse_byoc.scaling.upgrading import newer
 from clickhouse_byoc.warehouses.backups.chain import bases
 from clickhouse_byoc.warehouses.server.creation import TRANSIENT
 
+EQUAL_PARTS_FIXES: dict[tuple[int, ...] | None, str] = {
+    (26, 3): "26.3.16.14",
+    (26, 4): "26.4.5.79",
+    (26, 5): "26.5.4.23",
+    (26, 6): "26.6.2.3",
+}
+"""Before these, RESTORE keeps only one of several equal parts."""
 ATTEMPTS = 5
 """Attempts per statement. Buckets sometimes reject requests, and pods may briefly lack
 credentials."""
@@ -111,6 +120,14 @@ def compare(recorded: Iterable[TableFigures], found: Iterable[TableFigures]) -> 
                 f" {table.rows} in {table.parts}"
             )
     return Comparison(equal=equal, differing=tuple(differing), written=tuple(written))
+
+
+def doubts_without_statistics(image: str) -> list[str]:
+    """Returns the finding for a restore that cannot be compared, if its server drops parts."""
+    fixed, version = EQUAL_PARTS_FIXES.get(release_of(image), ""), tag_of(image)
+    if not newer(fixed, version):
+        return []
+    return [f"equal parts: {version} restores only one of them. Restore with {fixed} or later"]
 
 
 class RestoreAction(StrEnum):

@@ -44,6 +44,16 @@ ERROR_COLUMNS = {
 ERROR_DAYS = 7
 BATCH_WAIT_MS = 1000
 POLL_MS, MIN_POLL_MS = 10_000, 1000
+FILE_BY_FILE: Settings = {
+    # The queue's own token is the ETag. Without it, the table hashes the rows with their path.
+    "deduplication_v2": 0,
+    # That hash repeats only if an insert has the same rows in the same order.
+    "max_processed_files_before_commit": 1,
+    "input_format_parquet_preserve_order": 1,
+    "parallel_inserts": 1,
+    # Each thread holds a block of its own in memory.
+    "processing_threads_num": 4,
+}
 KEEPER_ROOT = "/clickhouse/pipes"
 REGISTRY_FAULT = "while fetching schema"
 UNKNOWN_SCHEMA = "HTTP status code: 404"
@@ -82,6 +92,11 @@ class Names:
     def keeper_path(self) -> str:
         """Keeper records under this path which files have been loaded."""
         return f"{self.keeper_folder}/queue"
+
+    @property
+    def file_by_file_path(self) -> str:
+        """This node exists if the pipe has started with one insert for each file."""
+        return f"{self.keeper_folder}/file-by-file"
 
 
 def managed_tables(pipe: Pipe) -> dict[str, str]:
@@ -125,19 +140,19 @@ def create_error_table(pipe: Pipe) -> str:
     )
 
 
-def bucket_tables(layout: Layout, digest: str, mark: str) -> list[str]:
+def bucket_tables(layout: Layout, digest: str, mark: str, defaults: Settings) -> list[str]:
     """A bad record fails its batch, with an error that names its file."""
     pipe, names = layout.pipe, Names(layout.pipe)
     named = f"concat('{BAD_RECORD} ', hex(source._path), ' ', hex(left({PROBLEM}, 200)))"
     check = f"if({IS_BAD}, toUInt8(if({PROBLEM} = '', '1', {named})), 1)"
     return [
-        create_bucket_queue(layout, digest, names.keeper_path) + comment(mark),
+        create_bucket_queue(layout, digest, names.keeper_path, defaults) + comment(mark),
         create_view(names, FEED, names.destination, layout.values, QUEUE, layout.aliases)
         + f" WHERE {require_columns(pipe)} AND {check}",
     ]
 
 
-def create_bucket_queue(layout: Layout, digest: str, keeper_path: str) -> str:
+def create_bucket_queue(layout: Layout, digest: str, keeper_path: str, defaults: Settings) -> str:
     source, chosen = layout.pipe.source, dict(layout.pipe.settings)
     assert isinstance(source, BucketSource)
     engine = "AzureQueue" if source.is_blob_storage else "S3Queue"
@@ -158,9 +173,17 @@ def create_bucket_queue(layout: Layout, digest: str, keeper_path: str) -> str:
         "polling_min_timeout_ms": min(poll_ms, MIN_POLL_MS),
         "polling_max_timeout_ms": poll_ms,
         "polling_backoff_ms": MIN_POLL_MS,
+        **defaults,
         **{name: value for name, value in optional.items() if value},
     }
     return create_queue(layout, engine, settings, digest)
+
+
+def may_load_file_by_file(pipe: Pipe) -> bool:
+    """A user may ask for batches. Blob Storage needs none of this, since a copy gets a new ETag."""
+    assert isinstance(pipe.source, BucketSource)
+    batch = int(dict(pipe.settings).get("object_storage_max_file_count") or 1)
+    return batch == 1 and not pipe.source.is_blob_storage
 
 
 def function_name(pipe: Pipe) -> str:

@@ -170,15 +170,89 @@ def test_the_profile_of_pipes_still_skips_a_repeated_batch(servers):
     assert added_by_two(sql, sql, *insert) == {1}
 
 
-def test_equal_parts_do_not_stay_detached_without_an_error(ingress):
-    sql, attach = ingress.connect(), "ALTER TABLE twins ATTACH PARTITION tuple()"
-    unmerged = "SETTINGS max_bytes_to_merge_at_max_space_in_pool = 0"
-    sql(f"CREATE TABLE twins (n UInt8) ORDER BY n {unmerged}")
-    for _ in range(2):
-        sql("INSERT INTO twins VALUES (1)")
-    sql("ALTER TABLE twins DETACH PARTITION tuple()")
-    with pytest.raises(QueryError, match=r"still detached.*replicated_deduplication_window to 0"):
-        sql(attach)
-    sql("ALTER TABLE twins MODIFY SETTING replicated_deduplication_window = 0")
-    sql(attach)
-    assert sql("SELECT count() FROM twins") == "2"
+UNMERGED = "SETTINGS max_bytes_to_merge_at_max_space_in_pool = 0"
+
+
+def create_twins(sql, name, settings=""):
+    """Each of the partitions 1 and 2 gets three equal parts."""
+    sql(f"CREATE OR REPLACE TABLE {name} (n UInt8) PARTITION BY n ORDER BY n {UNMERGED}{settings}")
+    for _ in range(3):
+        sql(f"INSERT INTO {name} VALUES (1), (2)")
+
+
+def totals(servers, name) -> set[int]:
+    for server in servers.values():
+        server.query("SYSTEM SYNC DATABASE REPLICA default")
+        server.query(f"SYSTEM SYNC REPLICA {name} LIGHTWEIGHT")
+    return {int(server.query(f"SELECT sum(n) FROM {name}")) for server in servers.values()}
+
+
+def log_in_with(ingress, user, grants):
+    sql = ingress.connect()
+    sql(f"CREATE USER {user} IDENTIFIED BY '{DEFAULT_PASSWORD}'")
+    sql(f"GRANT {grants} TO {user}")
+    return ingress.connect(user=user)
+
+
+@pytest.mark.parametrize("window", ["", ", replicated_deduplication_window = 77"])
+def test_equal_detached_parts_are_all_attached(ingress, servers, window):
+    sql = ingress.native().execute if window else ingress.connect()
+    create_twins(ingress.connect(), "twins", window)
+    definition = sql("SHOW CREATE TABLE twins")
+    for partition in (1, 2):
+        sql(f"ALTER TABLE twins DETACH PARTITION {partition}")
+    sql("ALTER TABLE twins ATTACH PARTITION 2")
+    assert totals(servers, "twins") == {6}
+    sql("ALTER TABLE twins ATTACH PARTITION ALL")
+    assert totals(servers, "twins") == {9}
+    assert sql("SHOW CREATE TABLE twins") == definition
+
+
+def test_an_equal_part_does_not_stay_detached_without_an_error(ingress):
+    sql = ingress.connect()
+    create_twins(sql, "twins")
+    grants = "INSERT ON default.twins, SELECT ON system.detached_parts"
+    loader = log_in_with(ingress, "attacher", grants)
+    for partition in (1, 2):
+        sql(f"ALTER TABLE twins DETACH PARTITION {partition}")
+    sql("ALTER TABLE twins ATTACH PART '1_0_0_0'")
+    for send, what in ((sql, "PART '1_1_1_0'"), (loader, "PARTITION 2")):
+        with pytest.raises(QueryError, match=r"still detached.*deduplication_window to 0"):
+            send(f"ALTER TABLE twins ATTACH {what}")
+
+
+def test_a_partition_of_another_table_is_attached_as_often_as_asked(ingress, servers):
+    sql, native = ingress.connect(), ingress.native().execute
+    create_twins(sql, "staged")
+    engine = "ReplicatedMergeTree('/tables/loaded', '{replica}')"
+    sql(f"CREATE TABLE loaded (n UInt8) ENGINE = {engine} PARTITION BY n ORDER BY n")
+    builder, total = log_in_with(ingress, "builder", "ALL ON default.*"), 0
+    for send, commands, added in (
+        (sql, "ATTACH PARTITION ALL FROM staged", 9),
+        (sql, "ATTACH PARTITION ALL FROM staged", 9),
+        (native, "ON CLUSTER default ATTACH PARTITION ID '1' FROM default.staged;", 3),
+        (builder, "ATTACH PARTITION 2 FROM staged SETTINGS alter_sync = 1", 6),
+        (sql, "ATTACH PARTITION 7 FROM staged", 0),
+        (sql, "DROP PARTITION 1, ATTACH PARTITION 2 FROM staged", 6 - 9),
+        (sql, "DROP PARTITION 2", -24),
+        (sql, "ATTACH PARTITION ALL FROM staged", 9),
+    ):
+        send(f"ALTER TABLE loaded {commands}")
+        total += added
+        assert totals(servers, "loaded") == {total}, commands
+    with pytest.raises(QueryError, match="missing"):
+        sql("ALTER TABLE loaded ATTACH PARTITION 1 FROM missing")
+    assert totals(servers, "staged") == {9}
+    assert sql("SHOW TABLES LIKE '%byoc_new%'") == ""
+
+
+def test_a_user_who_may_not_create_tables_is_refused_a_repeated_partition(ingress):
+    sql, attach = ingress.connect(), "ALTER TABLE filled ATTACH PARTITION 1 FROM offered"
+    create_twins(sql, "offered")
+    sql("CREATE TABLE filled AS offered")
+    grants = "SELECT, INSERT, ALTER DELETE, SYSTEM SYNC REPLICA ON default.*"
+    loader = log_in_with(ingress, "copier", grants)
+    loader(attach)
+    with pytest.raises(QueryError, match=r"temporary table.*CREATE TABLE"):
+        loader(attach)
+    assert sql("SELECT count() FROM filled") == "3"

@@ -208,3 +208,15 @@ def test_a_copy_of_a_database_is_independent_of_the_original(shop):
     )
     assert server.query(figures.format("copy")).split() == ["3002", "2", "3002"]
     assert server.query(figures.format("default")).split() == ["3001", "1", "3001"]
+
+
+TWINS = (
+    "CREATE TABLE twins (n UInt8) ORDER BY n SETTINGS max_bytes_to_merge_at_max_space_in_pool = 0",
+    *["INSERT INTO twins VALUES (1)"] * 3,
+)
+
+
+@pytest.mark.parametrize("shop", [TWINS], indirect=True)
+def test_equal_parts_all_come_back(shop):
+    assert restore(shop, table="twins", new_name="again").step is Step.DONE
+    assert [each.query("SELECT count() FROM again") for each in shop.source] == ["3", "3"]

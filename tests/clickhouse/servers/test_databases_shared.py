@@ -105,6 +105,15 @@ def test_a_shared_database_has_all_rows_on_every_replica(servers: Mapping[str, S
     wait_for(lambda: a.query(TOTALS) != totals, within_s=20, what="its total")
 
 
+def test_equal_parts_are_all_shared(servers: Mapping[str, Server]) -> None:
+    unmerged = "ENGINE = MergeTree ORDER BY n SETTINGS max_bytes_to_merge_at_max_space_in_pool = 0"
+    run(servers["a"], "CREATE DATABASE shop", f"CREATE TABLE shop.twins (n UInt8) {unmerged}")
+    run(servers["a"], *["INSERT INTO shop.twins VALUES (1)"] * 3)
+    assert share(servers, "ab") == ""
+    assert shops(servers["a"]) == {"shop": "Replicated"}
+    assert servers["a"].query("SELECT count() FROM shop.twins") == "3"
+
+
 def test_a_shared_view_keeps_the_changes_of_its_inner_table(servers: Mapping[str, Server]) -> None:
     ask = servers["a"].query
     ask("CREATE DATABASE shop")

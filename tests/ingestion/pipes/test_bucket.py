@@ -49,14 +49,50 @@ def test_a_bad_file_is_named_and_can_be_loaded_after_its_repair(lab: Lab) -> Non
     assert "_byoc_pipe" not in lab["a"].query("SELECT name FROM system.named_collections")
 
 
-def test_files_with_the_same_bytes_are_counted(lab: Lab) -> None:
-    folder = Folder(lab=lab, name="twins")
-    folder.add("other.json")
-    for name in ("1.json", "2.json", "3.json"):
-        folder.put(name, '{"id": 99}\n')
-    lab.create("twins", folder.source(), KEYS, settings=HASTY)
-    lab.reach("twins", "Completed", files_loaded=4, files_identical=2)
+def folder_with_copies(lab: Lab, name: str) -> Folder:
+    folder = Folder(lab=lab, name=name)
+    folder.put("other.json", '{"id": 1}\n')
+    for day in (1, 2, 3):
+        folder.put(f"{day}.json", '{"id": 99}\n')
+    return folder
+
+
+def test_files_with_the_same_bytes_are_all_loaded(lab: Lab) -> None:
+    lab.create("twins", folder_with_copies(lab, "twins").source(), KEYS, settings=HASTY)
+    assert not lab.reach("twins", "Completed", files_loaded=4).figures.files_identical
+    assert lab.counts("twins") == (4, 2)
     lab.delete("twins")
+
+
+def test_a_later_copy_is_loaded_and_a_file_that_is_read_again_is_not(lab: Lab) -> None:
+    name = "copies"
+    folder = Folder(lab=lab, name=name)
+    folder.put("0.json", '{"id": 99}\n')
+    lab.create(name, folder.source(isContinuous=True), KEYS, settings=HASTY)
+    lab.reach(name, "Running", files_loaded=1)
+    folder_with_copies(lab, name)
+    lab.reach(name, "Running", files_loaded=5)
+    lab.edit(name, desired="Stopped")
+    lab.reach(name, "Stopped")
+    loaded = f"{Names(lab.pipe(name)).keeper_path}/processed"
+    with keeper_session(lab.warehouse.keeper.address) as keeper:
+        for node in keeper.children(loaded)[:3]:  # as after a crash before the commit
+            keeper.delete_tree(f"{loaded}/{node}")
+        for rid in "ab":  # a server remembers the files too
+            lab.kill(rid)
+            lab[rid].start()
+            lab.set_pod(rid)
+        lab.start(name)
+        lab.until(lambda: len(keeper.children(loaded)) == 5, "the files are read again")
+    assert lab.counts(name) == (5, 2)
+    lab.delete(name)
+
+
+def test_a_pipe_that_loads_batches_counts_files_with_the_same_bytes(lab: Lab) -> None:
+    batches = HASTY | {"object_storage_max_file_count": 10}
+    lab.create("batches", folder_with_copies(lab, "batches").source(), KEYS, settings=batches)
+    lab.reach("batches", "Completed", files_loaded=4, files_identical=2)
+    lab.delete("batches")
 
 
 def test_attempts_at_a_large_bad_file_repeat_no_row_and_end(lab: Lab) -> None:
