@@ -17,7 +17,7 @@ from clickhouse_byoc.controller.health.part_watch import PartWatch
 from clickhouse_byoc.controller.kubernetes.client import WAREHOUSE
 from clickhouse_byoc.warehouses.loss import statements
 from clickhouse_byoc.warehouses.loss.record import acknowledged, with_dropped
-from clickhouse_byoc.warehouses.loss.returning import read_queue
+from clickhouse_byoc.warehouses.loss.returning import read_detached, read_queue
 from clickhouse_byoc.warehouses.server.drafts import DRAFTS
 from clickhouse_byoc.warehouses.server.stopped_databases import (
     STOPPED,
@@ -64,6 +64,7 @@ class Lake:
     silent: set[str] = field(default_factory=set)
     attached: list[tuple[str, str]] = field(default_factory=list)
     asked: list[str] = field(default_factory=list)
+    skipped: list[str] = field(default_factory=list)
     checking: int = 0
     is_blocked: bool = False
     keeper: FakeKeeper = field(default_factory=FakeKeeper)
@@ -92,6 +93,7 @@ class Lake:
             statements.PATHS: [table],
             statements.BLOCKED: [table] * self.is_blocked,
             statements.VIEWS: [],
+            read_detached("shop", "sales"): [{"name": each} for each in self.skipped],
             read_queue("shop", "sales"): [{"type": "GET_PART", "name": p} for p in self.awaited],
             statements.PARTS_BESIDE_WANTED: [],
             statements.BROKEN_PARTS: [{"id": "u", "name": f"broken_{each}"} for each in broken],
@@ -334,6 +336,16 @@ def test_another_copy_is_tried_if_one_is_refused(lake: Lake) -> None:
     del lake.errors[B]
     assert not lake.request(RESTORE_PARTS, "2").restore_notes
     assert lake.attached == [(B, PART)]
+
+
+def test_a_part_that_the_server_skips_as_a_repetition_does_not_count_as_restored(
+    lake: Lake,
+) -> None:
+    lake.lose(PART)
+    lake.skipped = [PART]
+    for request in "12":
+        assert "system.detached_parts" in lake.request(RESTORE_PARTS, request).restore_notes[0]
+    assert lake.attached == [(A, PART)] and lake.is_blocked
 
 
 def test_no_other_copy_is_attached_after_a_statement_without_an_answer(lake: Lake) -> None:

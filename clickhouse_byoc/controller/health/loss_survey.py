@@ -34,6 +34,7 @@ from clickhouse_byoc.warehouses.loss.record import (
     with_reports,
 )
 from clickhouse_byoc.warehouses.loss.restoration import PartKey, attachments, left_out, with_parts
+from clickhouse_byoc.warehouses.loss.returning import read_detached
 from clickhouse_byoc.warehouses.server.storage_profiles import PROFILES
 
 EVERY = timedelta(seconds=4)
@@ -43,6 +44,7 @@ INTERVAL, FULL_INTERVAL = timedelta(seconds=25), timedelta(minutes=10)
 SURVEY_TIMEOUT = timedelta(seconds=30)
 OUTCOME_UNKNOWN = re.compile("UNKNOWN_STATUS|KEEPER_EXCEPTION|Coordination::|TIMEOUT")
 MAX_ERROR_CHARS = 300
+SKIPPED = "ClickHouse has left it in system.detached_parts, because it equals a part just attached"
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -244,6 +246,9 @@ class LossSurvey:
                             each.database, each.table, each.key[1], each.folder
                         )
                         self.sql.run(login, running[rid], text)
+                    left = self.sql.rows(
+                        login, running[rid], read_detached(each.database, each.table)
+                    )
                 except SqlError as error:
                     why = str(error).split("DB::Exception: ", 1)[-1]
                     errors[each.key] = redacted(why)[:MAX_ERROR_CHARS]
@@ -252,7 +257,10 @@ class LossSurvey:
                     if not OUTCOME_UNKNOWN.search(str(error)):
                         parts[each.key] = LostPart(name=each.key[1])
                 else:
-                    parts[each.key] = replace(parts[each.key], restored=True)
+                    if {"name": each.key[1]} in left:
+                        errors[each.key] = SKIPPED
+                    else:
+                        parts[each.key] = replace(parts[each.key], restored=True)
             warehouse = self.record(warehouse, with_parts(warehouse.loss, parts))
         notes = tuple(left_out(warehouse.loss, reports, errors))[:MAX_NOTES]
         request = warehouse.parts_request

@@ -216,3 +216,13 @@ def test_a_part_does_not_return_without_the_values_of_a_renamed_column(lake) -> 
     lake["a"].query("DROP TABLE renamed SYNC")
     policies = "SELECT count() FROM system.row_policies"
     lake.until(lambda: lake["a"].query(policies) == "0", "the policy is dropped")
+
+
+@on_aws
+def test_equal_parts_all_return(lake) -> None:
+    definition = "(n UInt64) ORDER BY n SETTINGS max_bytes_to_merge_at_max_space_in_pool = 0"
+    lake.create("equal", definition, *["VALUES (7)"] * 3)
+    restore = lose_objects(lake, "equal")
+    lake.until(lambda: lake.is_blocked("equal"), "the table is blocked")
+    restore()
+    lake.expect("SELECT count(), sum(n) FROM equal", "3\t21")
