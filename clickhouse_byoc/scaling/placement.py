@@ -21,8 +21,11 @@ class Takeover:
 
     def awaits_part(self, origin: str, holders: Mapping[str, bool]) -> bool:
         """Checks whether clients wait for a part even when overdue. `holders` says whether each
-        replica that has it is running. On two replicas, it may be an insert with a quorum."""
-        return any(holders.values()) or (len(holders) > 1 and origin in ("", *self.own))
+        replica that has it is running. If two have had it, it may be an insert with a quorum. Its
+        origin is one of them, even if that replica has been discarded."""
+        had_it = {*holders, origin} - {""}
+        was_confirmed = bool(holders) and len(had_it) > 1 and origin in ("", *self.own)
+        return any(holders.values()) or was_confirmed
 
 
 def with_slots(
