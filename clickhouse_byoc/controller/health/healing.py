@@ -9,6 +9,7 @@ from clickhouse_byoc.contract.loss import Loss, LostPart, TableLoss
 from clickhouse_byoc.contract.model import Service
 from clickhouse_byoc.controller.cluster import Login, ReplicaObservation
 from clickhouse_byoc.controller.health.part_return import (
+    ISOLATED,
     Attempts,
     PartReturn,
     forget,
@@ -154,4 +155,9 @@ def unfinished_returns(keeper: KeeperSession, found: Findings) -> set[str]:
             forget(keeper, step)
         elif step.rid in found.writers or not step.is_detached:
             tables.add(step.uuid)
+    for uuid in keeper.children(ISOLATED):
+        if found.is_complete and uuid not in found.tables:
+            keeper.delete_tree(f"{ISOLATED}/{uuid}")
+        else:
+            tables.add(uuid)
     return tables

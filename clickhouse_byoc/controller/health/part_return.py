@@ -18,9 +18,16 @@ from clickhouse_byoc.warehouses.loss.returning import Return
 from clickhouse_byoc.warehouses.server.sharing_statements import table_in
 
 JOURNAL = "/byoc/returns"
+ISOLATED = "/byoc/isolated"
+"""A node for each table whose merges are off. It has the table's own limit of merges."""
+ONLY_HERE = {"distributed_ddl_task_timeout": 0}
+"""The other replicas apply the statement later. They get no part that they could merge."""
+IN_A_MERGE = "PART_IS_TEMPORARILY_LOCKED"
 MAX_COPIES, MAX_REFUSALS = 200, 3
 """For each table and replica in one pass. Inserts may wait for their quorum meanwhile."""
 MAX_ANNOUNCEMENT_ATTEMPTS = 5
+TRY_AGAIN_AFTER = timedelta(seconds=12)
+"""After a pass without a success. Each one adds two statements to the log of the database."""
 RETURN_AGAIN_AFTER = timedelta(seconds=30)
 """A part can be attached although one of its objects is missing. Its check then fails."""
 
@@ -40,6 +47,8 @@ class Attempts:
 
     refused_at: dict[str, datetime] = field(default_factory=dict)
     attached_at: dict[str, datetime] = field(default_factory=dict)
+    in_vain_at: dict[str, datetime] = field(default_factory=dict)
+    """The last pass in which no copy of a table could be attached."""
 
     def due(self, steps: Sequence[Return], now: datetime) -> list[Return]:
         long_ago = now - RETURN_AGAIN_AFTER
@@ -72,7 +81,7 @@ class PartReturn:
     ) -> list[Return]:
         """Turns broken copies into detached parts. Returns the steps whose outcome is unknown."""
         folders = returning.copies_to_return(table, self.report)
-        for step in begun:
+        for step in begun:  # one copy returns, and the other replicas fetch the part
             folders.pop(step.part, None)
         new = [
             Return(uuid=table.uuid, rid=self.rid, part=part, folder=folder, after_entry="")
@@ -81,13 +90,16 @@ class PartReturn:
         due, refusals = attempts.due(new, now), 0
         if not due or self.sql.rows(self.login, self.address, returning.read_renames(*self.name)):
             return []
+        self.stop_merges(table.uuid)
+        attempts.in_vain_at[table.uuid] = now
         for step in due:
             step = self.save(replace(step, after_entry=max(self.keeper.children(self.log) or [""])))
-            self.isolate(on=True)
+            self.run(returning.set_sends(*self.name, stopped=True))
             try:
                 attach = statements.attach(*self.name, step.part, step.folder)
                 self.run(attach, {"query_id": step.id})
                 attempts.attached_at[step.id] = now
+                attempts.in_vain_at.pop(table.uuid, None)
             except RejectedError:  # the folders show what has happened
                 attempts.refused_at[step.id], refusals = now, refusals + 1
             if not self.detach(step):
@@ -101,7 +113,6 @@ class PartReturn:
         if self.sql.rows(self.login, self.address, returning.read_running(step.id)):
             raise SqlError(f"replica {self.rid} is still attaching part {step.part}")
         if not step.entry and step.folder in self.names(returning.read_detached(*self.name)):
-            self.isolate(on=False)
             forget(self.keeper, step)
             return True
         if not step.entry:
@@ -110,16 +121,22 @@ class PartReturn:
             entry = step.find_entry(node.data.decode(errors="replace") for node in nodes if node)
             step = self.save(replace(step, entry=entry))
         if step.attached_as in self.names(returning.read_parts(*self.name)):
-            self.run(returning.detach(*self.name, step.attached_as))
+            try:
+                self.run(returning.detach(*self.name, step.attached_as))
+            except RejectedError as error:
+                if IN_A_MERGE not in str(error):
+                    raise
+                return False
         is_detached = step.attached_as in self.names(returning.read_detached(*self.name))
         if not is_detached and any(row["type"] == "DROP_PART" for row in self.read_queue()):
             raise SqlError(f"replica {self.rid} is still detaching part {step.attached_as}")
-        self.isolate(on=False)
         if is_detached:
             self.save(replace(step, is_detached=True))
         return is_detached
 
-    def advance(self, steps: Sequence[Return], table: TableLoss) -> None:
+    def advance(
+        self, steps: Sequence[Return], table: TableLoss, replicas: Sequence["PartReturn"]
+    ) -> None:
         """Announces detached copies, checks those that are back, and drops those that are spare."""
         wanted = returning.fetches_in(self.read_queue())
         detached = self.names(returning.read_detached(*self.name))
@@ -131,8 +148,9 @@ class PartReturn:
             elif step.part in wanted:
                 self.announce(step)
                 continue
-            elif not table.lost:  # otherwise it may have the only rows of a part that was given up
-                self.run(drop_detached(table_in(*self.name), [step.attached_as]))
+            # Beside a loss, a copy may have the only rows of a part that was given up.
+            for replica in () if table.lost else replicas:
+                replica.drop_spare(step)
             forget(self.keeper, step)
 
     def announce(self, step: Return) -> None:
@@ -151,9 +169,17 @@ class PartReturn:
         with suppress(SqlError):  # if it is damaged after all, the watch blocks its table again
             self.run(returning.check_part(*self.name, step.part))
 
-    def isolate(self, *, on: bool) -> None:
-        for statement in returning.isolate(*self.name, on=on):
-            self.run(statement)
+    def stop_merges(self, uuid: str) -> None:
+        """While a copy has its new name, it must neither be merged nor reach another replica."""
+        [own] = self.sql.rows(self.login, self.address, returning.read_merge_limit(*self.name))
+        self.keeper.create(f"{ISOLATED}/{uuid}", own["value"].encode())  # the first value stays
+        self.run(returning.set_merge_limit(*self.name, "0"), ONLY_HERE)
+
+    def drop_spare(self, step: Return) -> None:
+        """Drops the copy with the new name, unless this replica still needs the part."""
+        has_copy = step.attached_as in self.names(returning.read_detached(*self.name))
+        if has_copy and step.part not in returning.fetches_in(self.read_queue()):
+            self.run(drop_detached(table_in(*self.name), [step.attached_as]))
 
     def save(self, step: Return) -> Return:
         self.keeper.put(f"{JOURNAL}/{step.id}", json.dumps(asdict(step)).encode())
@@ -176,25 +202,37 @@ def return_parts(
     attempts: Attempts,
     now: datetime,
 ) -> list[Return]:
-    """Takes the returns of one table as far as they go. Returns those whose outcome is unknown.
+    """Takes the returns of one table as far as they go. Returns those whose outcome is unknown."""
 
-    All copies are detached before the first is announced, so that no replica fetches a part of
-    which it has its own copy.
-    """
-
-    def journal(replica: PartReturn | None = None) -> list[Return]:
+    def journal(*among: PartReturn) -> list[Return]:
         steps = (each for each in read_journal(keeper) if each.uuid == table.uuid)
-        return [each for each in steps if replica is None or each.rid == replica.rid]
+        return [step for step in steps if not among or any(step.rid == r.rid for r in among)]
 
-    for replica in replicas:
-        unsettled = [each for each in journal(replica) if not each.is_detached]
-        if unknown := [each for each in unsettled if not replica.detach(each)]:
-            return unknown
-    if all(each.is_detached for each in journal()):  # otherwise its rows could return twice
+    unknown = [
+        step
+        for replica in replicas
+        for step in journal(replica)
+        if not step.is_detached and not replica.detach(step)
+    ]
+    in_vain_at = attempts.in_vain_at.get(table.uuid)
+    is_due = in_vain_at is None or now - in_vain_at >= TRY_AGAIN_AFTER
+    for replica in replicas if is_due else ():
+        if all(step.is_detached for step in journal()):  # otherwise rows could return twice
+            unknown += replica.prepare(table, journal(*replicas), attempts, now)
+    if unknown:
+        return unknown
+    if replicas and all(step.is_detached for step in journal()):
+        end_isolation(keeper, table.uuid, replicas)
         for replica in replicas:
-            if unknown := replica.prepare(table, journal(replica), attempts, now):
-                return unknown
-    for replica in replicas:
-        if steps := journal(replica):
-            replica.advance(steps, table)
+            if steps := journal(replica):
+                replica.advance(steps, table, replicas)
     return []
+
+
+def end_isolation(keeper: KeeperSession, uuid: str, replicas: Sequence[PartReturn]) -> None:
+    if (own := keeper.get(f"{ISOLATED}/{uuid}")) is not None:
+        for replica in replicas:
+            replica.run(returning.set_sends(*replica.name, stopped=False))
+        first = replicas[0]
+        first.run(returning.set_merge_limit(*first.name, own.data.decode()), ONLY_HERE)
+        keeper.delete_tree(f"{ISOLATED}/{uuid}")

@@ -19,6 +19,7 @@ from clickhouse_byoc.warehouses.server.statements import literal
 ATTACH_ENTRY = re.compile(
     r"^source replica: (?P<replica>.*)\nblock_id: .*\nattach\n(?P<part>.+)$", re.MULTILINE
 )
+MERGE_LIMIT = "max_replicated_merges_in_queue"
 DROPS = frozenset({"DROP_RANGE", "DROP_PART", "REPLACE_RANGE"})
 
 
@@ -109,10 +110,22 @@ def read_running(name: str) -> str:
     return f"SELECT query_id FROM system.processes WHERE query_id = {literal(name)}"  # noqa: S608 - quoted
 
 
-def isolate(database: str, table: str, *, on: bool) -> list[str]:
-    """While a copy has its new name, it must neither be merged nor reach another replica."""
-    verb, name = "STOP" if on else "START", table_in(database, table)
-    return [f"SYSTEM {verb} MERGES {name}", f"SYSTEM {verb} REPLICATED SENDS {name}"]
+def read_merge_limit(database: str, table: str) -> str:
+    """The value is empty unless the table has its own."""
+    return (
+        f"SELECT extract(engine_full, ' {MERGE_LIMIT} = [^0-9]?([0-9]+)') AS value"  # noqa: S608 - quoted
+        f" FROM system.tables WHERE database = {literal(database)} AND name = {literal(table)}"
+    )
+
+
+def set_merge_limit(database: str, table: str, value: str) -> str:
+    """With 0, no replica assigns merges. SYSTEM STOP MERGES would only keep them from running."""
+    change = f"MODIFY SETTING {MERGE_LIMIT} = {value}" if value else f"RESET SETTING {MERGE_LIMIT}"
+    return f"ALTER TABLE {table_in(database, table)} {change}"
+
+
+def set_sends(database: str, table: str, *, stopped: bool) -> str:
+    return f"SYSTEM {'STOP' if stopped else 'START'} REPLICATED SENDS {table_in(database, table)}"
 
 
 def detach(database: str, table: str, part: str) -> str:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from datetime import timedelta
 from functools import partial
+from unittest.mock import patch
 
 import pytest
 
@@ -32,6 +33,12 @@ class Denial(Traffic):
             return [DENIED]
 
         return serve
+
+
+@pytest.fixture(autouse=True)
+def short_pauses(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(part_return, "TRY_AGAIN_AFTER", timedelta(seconds=1))
+    monkeypatch.setattr(part_return, "RETURN_AGAIN_AFTER", timedelta(seconds=3))
 
 
 @pytest.fixture(scope="module")
@@ -78,7 +85,7 @@ def test_a_table_refuses_while_its_objects_are_gone_and_heals_when_they_are_back
     restore()
     lake.expect("SELECT count(), sum(n) FROM sales", "1000\t499500")
     lake.expect("SELECT count() FROM feed", "1000")
-    assert not lake.loss.tables
+    assert not lake.loss.tables and "merges" not in lake["a"].query("SHOW CREATE TABLE sales")
     lake["b"].query("DELETE FROM sales WHERE n < 9")
     spare = "SELECT count() FROM system.detached_parts WHERE table = 'sales' AND reason = ''"
     assert set(lake.on_each(spare)) == {"0"}
@@ -121,8 +128,7 @@ def test_what_happened_meanwhile_applies_to_the_parts_that_return(lake) -> None:
 
 
 @on_aws
-def test_a_part_whose_data_is_still_missing_does_not_open_its_table(lake, monkeypatch) -> None:
-    monkeypatch.setattr(part_return, "RETURN_AGAIN_AFTER", timedelta(seconds=3))
+def test_a_part_whose_data_is_still_missing_does_not_open_its_table(lake) -> None:
     wide = "SETTINGS min_bytes_for_full_part_storage = 0, min_bytes_for_wide_part = 0"
     lake.create("wide", f"(n UInt64) ORDER BY tuple() {wide}", THOUSAND)
     restore = lose_objects(lake, "wide", "*/n.bin")
@@ -216,6 +222,26 @@ def test_a_part_does_not_return_without_the_values_of_a_renamed_column(lake) -> 
     lake["a"].query("DROP TABLE renamed SYNC")
     policies = "SELECT count() FROM system.row_policies"
     lake.until(lambda: lake["a"].query(policies) == "0", "the policy is dropped")
+
+
+@on_aws
+def test_parts_return_while_inserts_give_the_table_much_to_merge(lake) -> None:
+    limit = "max_replicated_merges_in_queue = 77"
+    batches = [f"SELECT number + {n}000 FROM numbers(1000)" for n in range(4)]
+    lake.create("busy", f"(n UInt64) ORDER BY n SETTINGS {limit}", *batches)
+    restore = lose_objects(lake, "busy")
+    lake.until(lambda: lake.is_blocked("busy"), "the table is blocked")
+    detach = PartReturn.detach
+
+    def detach_late(self: PartReturn, step) -> bool:
+        for _ in range(12):
+            lake[self.rid].query("INSERT INTO busy VALUES (9999)", async_insert=0)
+        return detach(self, step)
+
+    restore()
+    with patch.object(PartReturn, "detach", detach_late):
+        lake.expect("SELECT count(), uniqExact(n) FROM busy WHERE n < 9999", "4000\t4000")
+    assert limit in lake["a"].query("SHOW CREATE TABLE busy")
 
 
 @on_aws
