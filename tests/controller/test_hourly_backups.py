@@ -84,7 +84,8 @@ def test_a_resize_ends_although_one_long_backup_follows_the_other() -> None:
         writers = {each["replica"] for each in running if each["phase"] == "Running"}
         for rid in old:
             stage.databases.probes.setdefault(rid, {})["backups"] = int(rid in writers)
-        stage.kube.tick(200 if writers else 0)
+        is_moving = (stage.status("main").get("placement") or {}).get("move")
+        stage.kube.tick(200 if writers and not is_moving else 0)  # a move lasts only seconds
 
     lake.kube.tick(HOUR)
     lake.after_pass = report_backups

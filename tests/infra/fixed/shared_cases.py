@@ -102,6 +102,7 @@ VALUES: Mapping[str, Sequence[Any]] = {
     "warehouses[].services[].maxMemoryGib": [12],
     "warehouses[].services[].allowedCidrs": [["10.0.0.0/8"]],
     "warehouses[].services[].routing": ["spread", "single"],
+    "warehouses[].services[].zoneSafeInserts": [True, False],
     "warehouses[].services[].mysql": [
         Edits({"warehouses.0.services.0.mysql": True, "endpoints.mysql": True})
     ],
