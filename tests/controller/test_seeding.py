@@ -170,6 +170,7 @@ def test_after_any_doubt_the_replicas_copy_and_the_service_says_why(
     lake, (name, value) = bucket.stage, failure
     owner = lake.databases if name == "doubt" else bucket
     before = getattr(owner, name)
+    lake.kube.events.clear()
     setattr(owner, name, value)
     new = resize(bucket)
     assert len(new) == 2 and not new & {*OLD, *bucket.seeded}
