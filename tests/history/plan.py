@@ -49,5 +49,7 @@ def plan_of(seed: int) -> Plan:
         same = OF_BUCKET if faults[0] in OF_BUCKET else set(faults)
         faults.append(chance.choice([each for each in Fault if each not in same]))
         chance.shuffle(faults)
+    if {Fault.ZONE_LOST, Fault.POD_EVICTED} == set(faults):
+        faults = [Fault.POD_EVICTED, Fault.ZONE_LOST]  # the disruption budget refuses the reverse
     faults.sort(key=lambda fault: fault is not Fault.RESIZE)
     return Plan(seed=seed, faults=tuple(faults), lag=list(Lag)[(seed + turn + 1) % len(Lag)])

@@ -90,6 +90,8 @@ def test_the_entry_of_an_attach_is_repeated_with_the_old_name_only_if_it_is_cert
     own, others = entry("a", "all_7_7_0"), [entry("b", "all_8_8_0"), entry("a", "9_0_0_0")]
     assert replace(step, entry=step.find_entry([*others, own])).announcement == entry("a", PART)
     assert not step.find_entry([own, entry("a", "all_9_9_0")])
+    detaches = [f"block_id: \ndetach\n{part}\n" for part in ("all_7_7_0", "all_8_8_0")]
+    assert [replace(step, entry=own).was_detached([each]) for each in detaches] == [True, False]
 
 
 def test_a_part_is_not_announced_beside_a_drop_or_after_one() -> None:

@@ -116,10 +116,7 @@ class PartReturn:
             forget(self.keeper, step)
             return True
         if not step.entry:
-            later = [name for name in self.keeper.children(self.log) if name > step.after_entry]
-            nodes = self.keeper.get_all([f"{self.log}/{name}" for name in later])
-            entry = step.find_entry(node.data.decode(errors="replace") for node in nodes if node)
-            step = self.save(replace(step, entry=entry))
+            step = self.save(replace(step, entry=step.find_entry(self.read_log(step))))
         if step.attached_as in self.names(returning.read_parts(*self.name)):
             try:
                 self.run(returning.detach(*self.name, step.attached_as))
@@ -130,6 +127,8 @@ class PartReturn:
         is_detached = step.attached_as in self.names(returning.read_detached(*self.name))
         if not is_detached and any(row["type"] == "DROP_PART" for row in self.read_queue()):
             raise SqlError(f"replica {self.rid} is still detaching part {step.attached_as}")
+        # An earlier announcement may have taken the copy at once.
+        is_detached = is_detached or step.was_detached(self.read_log(step))
         if is_detached:
             self.save(replace(step, is_detached=True))
         return is_detached
@@ -184,6 +183,12 @@ class PartReturn:
     def save(self, step: Return) -> Return:
         self.keeper.put(f"{JOURNAL}/{step.id}", json.dumps(asdict(step)).encode())
         return step
+
+    def read_log(self, step: Return) -> list[str]:
+        """Returns the entries since the step began."""
+        later = [name for name in self.keeper.children(self.log) if name > step.after_entry]
+        nodes = self.keeper.get_all([f"{self.log}/{name}" for name in later])
+        return [node.data.decode(errors="replace") for node in nodes if node]
 
     def read_queue(self) -> list[dict[str, str]]:
         return self.sql.rows(self.login, self.address, returning.read_queue(*self.name))

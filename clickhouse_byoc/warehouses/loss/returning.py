@@ -63,6 +63,9 @@ class Return:
         ]
         return own[0] if len(own) == 1 else ""
 
+    def was_detached(self, entries: Iterable[str]) -> bool:
+        return bool(self.entry) and any(f"\ndetach\n{self.attached_as}\n" in e for e in entries)
+
 
 def copies_to_return(table: TableLoss, report: TableReport) -> dict[str, str]:
     """Returns the folder of each copy. Once ClickHouse has given up a part, a copy may be the empty
