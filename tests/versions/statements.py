@@ -38,6 +38,7 @@ BY_NAME = {
     **dict.fromkeys(("twin", "rows", "target", "function"), TABLE),
     **dict.fromkeys(("uuid", "identity"), str(UUID(int=1))),
     "kind": "1",
+    "limit": "1",
     "partition": "all",
     "patch": PART,
     "password_sha256": "5a" * 32,

@@ -15,8 +15,9 @@ from tests.warehouses.samples import LAKE
 OTHERS = [release for release in RELEASES if release != REFERENCE]
 WAREHOUSE = replace(LAKE, disk=Disk.OBJECT_STORAGE)
 OK, SYNTAX_ERROR = "ok", "Code: 62"
-NOT_SERVED = re.compile(r"identifier 'system\.\w+_log'|for DatabaseOverlay")
-"""Before 26.9, the embedded engine has no log tables and cannot list detached tables."""
+NOT_SERVED = re.compile(r"identifier 'system\.\w+_log'|for DatabaseOverlay|STOP LISTEN query is")
+"""Before 26.9, the embedded engine has no log tables or listeners, and cannot list detached
+tables."""
 SETUP = (  # the embedded engine never finishes a DROP ... SYNC in an Atomic database
     f"CREATE DATABASE IF NOT EXISTS {DATABASE} ENGINE = Memory",
     f"USE {DATABASE}",

@@ -121,9 +121,9 @@ def read_merge_limit(database: str, table: str) -> str:
     )
 
 
-def set_merge_limit(database: str, table: str, value: str) -> str:
+def set_merge_limit(database: str, table: str, limit: str) -> str:
     """With 0, no replica assigns merges. SYSTEM STOP MERGES would only keep them from running."""
-    change = f"MODIFY SETTING {MERGE_LIMIT} = {value}" if value else f"RESET SETTING {MERGE_LIMIT}"
+    change = f"MODIFY SETTING {MERGE_LIMIT} = {limit}" if limit else f"RESET SETTING {MERGE_LIMIT}"
     return f"ALTER TABLE {table_in(database, table)} {change}"
 
 
