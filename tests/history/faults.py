@@ -148,16 +148,17 @@ class Faults:
         return uid_of(pod) not in map(uid_of, self.target.pods())
 
     def discard(self, rid: str) -> None:
-        """Runs the command for a lost zone once the status names it. A resize may have replaced
-        the replica by then."""
+        """Runs the command for a lost zone once the status shows the replica without a node. A
+        resize may have replaced it by then."""
         stack = self.target.stack
 
         def is_discarded() -> bool:
-            status = self.target.status()
-            if rid not in {each["rid"] for each in status["replicas"]}:
+            phases = {each["rid"]: each["phase"] for each in self.target.status()["replicas"]}
+            if rid not in phases:
                 return True
-            is_advised = f"byoc replica discard {rid}" in str(status["conditions"])
-            return is_advised and not stack.byoc("replica", "discard", rid, "--yes").code
+            return (
+                phases[rid] == "Pending" and not stack.byoc("replica", "discard", rid, "--yes").code
+            )
 
         wait_for(is_discarded, within_s=60, what=f"`byoc replica discard {rid}`")
         self.note(f"{rid} is discarded")
