@@ -38,7 +38,8 @@ def test_a_client_waits_until_its_rows_are_stored_which_the_controller_can_force
 
 def test_concurrent_inserts_arrive_once_and_a_wrong_one_fails_alone(server):
     def insert(n: int) -> None:
-        server.query(f"INSERT INTO t FORMAT {('CSV', 'TSV')[n % 2]}\n{n}")
+        token = {"insert_deduplication_token": f"row-{n}", "deduplicate_insert": "enable"}
+        server.query(f"INSERT INTO t FORMAT {('CSV', 'TSV')[n % 2]}\n{n}", **token)
 
     with ThreadPoolExecutor(20) as pool:
         wrong = pool.submit(server.query, "INSERT INTO t FORMAT CSV\nword")

@@ -112,7 +112,7 @@ def test_the_table_of_query_settings_has_the_defaults_of_the_server(servers):
     assert {name: "0" if "auto(" in value else value for name, value in found.items()} == {
         each.name: each.default if isinstance(each.default, str) else str(int(each.default))
         for each in QUERY_SETTINGS
-    }
+    } | {"deduplicate_insert": "enable"}  # the table has our own default: decision 0179
 
 
 def test_a_schema_imports_from_the_configured_folder_and_must_be_in_its_own(servers):
