@@ -246,9 +246,6 @@ class LossSurvey:
                             each.database, each.table, each.key[1], each.folder
                         )
                         self.sql.run(login, running[rid], text)
-                    left = self.sql.rows(
-                        login, running[rid], read_detached(each.database, each.table)
-                    )
                 except SqlError as error:
                     why = str(error).split("DB::Exception: ", 1)[-1]
                     errors[each.key] = redacted(why)[:MAX_ERROR_CHARS]
@@ -257,7 +254,8 @@ class LossSurvey:
                     if not OUTCOME_UNKNOWN.search(str(error)):
                         parts[each.key] = LostPart(name=each.key[1])
                 else:
-                    if {"name": each.key[1]} in left:
+                    detached = read_detached(each.database, each.table)
+                    if {"name": each.key[1]} in self.sql.rows(login, running[rid], detached):
                         errors[each.key] = SKIPPED
                     else:
                         parts[each.key] = replace(parts[each.key], restored=True)
