@@ -7,14 +7,13 @@ from collections.abc import Sequence
 
 from clickhouse_byoc.cli.output import age, column, heading, print_facts, print_line, print_table
 from clickhouse_byoc.contract.pipes.model import Pipe
-from clickhouse_byoc.contract.pipes.status import (
-    FIGURES,
-    IGNORED_FILES_NOTE,
-    IGNORED_NOTE,
-    UNCHECKED_NOTE,
-)
 from clickhouse_byoc.operations.pipes.discovery import Discovery
-from clickhouse_byoc.operations.pipes.wording import destination_text, lag_text, source_text
+from clickhouse_byoc.operations.pipes.wording import (
+    destination_text,
+    facts_of,
+    lag_text,
+    listings_of,
+)
 
 
 def print_pipes(pipes: Sequence[Pipe]) -> None:
@@ -41,42 +40,13 @@ def print_pipes(pipes: Sequence[Pipe]) -> None:
 
 
 def print_pipe(pipe: Pipe) -> None:
-    status = pipe.status
-    figures = {name.replace("_", " "): getattr(status.figures, name) for name in FIGURES}
-    ignored = status.notes.get(IGNORED_NOTE, "")
-    is_unchecked = figures["files loaded"] is not None and figures["files overwritten"] is None
-    facts = {
-        "pipe": pipe.name,
-        "service": pipe.service,
-        "source": source_text(pipe),
-        "destination": destination_text(pipe),
-        "phase": status.phase.value,
-        "reason": f"{status.reason}: {status.message}" if status.message else "",
-        **{name: f"{value:,}" for name, value in figures.items() if value is not None},
-        **({"files overwritten": "not checked"} if is_unchecked else {}),
-        "files with unchecked fields": "all"
-        if is_unchecked
-        else status.notes.get(UNCHECKED_NOTE, ""),
-        "measured": measured_text(pipe),
-        "fields that are not loaded": ignored and f"{ignored} (see docs/pipes.md#columns)",
-        "error table": pipe.destination.error_table if status.figures.bad_records else "",
-    }
-    print_facts({name: value for name, value in facts.items() if value})
-    if places := json.loads(status.notes.get(IGNORED_FILES_NOTE, "{}")):
-        heading("Fields that are not loaded")
-        print_table([column("field"), column("found in")], [list(p) for p in places.items()])
-    if status.bad_files:
-        heading("Bad files")
-        rows = [[each.path, each.error] for each in status.bad_files]
-        print_table([column("file"), column("error")], rows)
-    if status.overwritten_files:
-        heading("Overwritten files")
-        for key in status.overwritten_files:
-            print_line(key)
-        print_line(
-            "They have changed since they were loaded, and are not loaded again."
-            " See docs/pipes.md#overwritten-files."
-        )
+    measured = measured_text(pipe)
+    print_facts(facts_of(pipe) | ({"measured": measured} if measured else {}))
+    for listing in listings_of(pipe):
+        heading(listing.title)
+        print_table(list(map(column, listing.columns)), listing.rows)
+        if listing.note:
+            print_line(listing.note)
 
 
 def measured_text(pipe: Pipe) -> str:

@@ -10,6 +10,7 @@ from clickhouse_byoc.contract.pipes.objects import pipe_from
 from clickhouse_byoc.contract.pipes.sections import sections_of
 from clickhouse_byoc.contract.pipes.sources import KafkaSource, SourceKind
 from clickhouse_byoc.contract.pipes.status import PipePhase
+from clickhouse_byoc.operations.pipes.wording import facts_of, listings_of
 from clickhouse_byoc.server.api.answers import pipes as answers
 from clickhouse_byoc.server.api.answers.base import as_stored
 from clickhouse_byoc.server.pipes.sources import api_source
@@ -36,6 +37,10 @@ def pipe_document(document: ReadOnlyDocument, service_id: UUID) -> answers.Pipe:
         object_name=pipe.name,
         state=state_of(pipe),
         progress=progress_document(pipe),
+        details=answers.PipeDetails(
+            facts=[answers.PipeFact(name=name, value=v) for name, v in facts_of(pipe).items()],
+            listings=list(map(answers.PipeListing.from_record, listings_of(pipe))),
+        ),
         scaling=as_stored(DEFAULT_SCALING | sections.scaling),
         source=as_stored(source),
         destination=as_stored(shown_destination(pipe, sections.destination)),

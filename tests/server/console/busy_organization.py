@@ -41,7 +41,7 @@ from tests.server.console.played_service import (
 )
 from tests.server.identity.holders import SERVICE as ON_SERVICES
 from tests.server.identity.holders import new_key, new_role, policy, result, role_id
-from tests.server.pipes.bodies import BUCKET
+from tests.server.pipes.bodies import BUCKET, EVERYTHING
 from tests.server.provisioning.drafts import AWS, drafts, start
 from tests.server.provisioning.fake_account import FakeAccount, fake_account
 from tests.server.services_client import NEW
@@ -134,7 +134,7 @@ def fill(account: FakeAccount, client: Client) -> BusyOrganization:
         "infrastructure_id": str(infrastructure_id),
         "service_id": shop["id"],
         "resizing_id": ingest["id"],
-        "backup_id": add_data(api, play, shop),
+        **add_data(api, play, shop),
     }
     new_key(api, "Developer", name="Terraform")
     new_role(api, "On call", policy(api, f"{ON_SERVICES}:manage", f"{ON_SERVICES}:manage-backups"))
@@ -192,8 +192,8 @@ def begin_resize(play: Play, name: str) -> None:
     play.reach(name, phase="Scaling", replicas=[*OLD, *new], op=operation("Sync", "Syncing"))
 
 
-def add_data(api: Api, play: Play, service: Document) -> str:
-    """Storage figures, a pipe and a backup. Returns the id of the backup."""
+def add_data(api: Api, play: Play, service: Document) -> dict[str, str]:
+    """Storage figures, a pipe and a backup. Returns the ids of the last two."""
     path, moment = f"{api.organization}/services/{service['id']}", datetime.now(UTC)
     now = f"{moment:%Y-%m-%dT%H:%M:%SZ}"
     warehouse = play.read(service["objectName"])["spec"]["warehouse"]
@@ -201,7 +201,7 @@ def add_data(api: Api, play: Play, service: Document) -> str:
     play.report(WAREHOUSE, warehouse, {"collector": {"report": report}, **VERSION})
     result(api.client.post(f"{path}/clickpipes", json=BUCKET))
     [pipe] = Cluster(play.client).list(PIPE, NAMESPACE)
-    play.report(PIPE, pipe["metadata"]["name"], {"phase": "Running", "observedGeneration": 1})
+    play.report(PIPE, pipe["metadata"]["name"], EVERYTHING | {"observedGeneration": 1})
     backup = result(api.client.post(f"{path}/backups"))
     done = DONE | {"sizeBytes": 102 << 30, "durationSeconds": 412}
     play.report(BACKUP, backup["backupName"], done | {"startedAt": now, "finishedAt": now})
@@ -211,7 +211,7 @@ def add_data(api: Api, play: Play, service: Document) -> str:
         what="the backup",
     )
     result(api.client.post(f"{path}/tableRestore", json={"table": "d.visits", "newName": "again"}))
-    return str(backup["id"])
+    return {"backup_id": backup["id"], "pipe_id": pipe["metadata"]["uid"]}
 
 
 def add_costs(api: Api, infrastructure_id: UUID, services: Iterable[Document]) -> None:

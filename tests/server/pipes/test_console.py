@@ -5,11 +5,12 @@ from __future__ import annotations
 import pytest
 from sqlalchemy import update
 
+from clickhouse_byoc.cli.pipes.tables import print_pipe
 from clickhouse_byoc.contract.pipes.model import Column
 from clickhouse_byoc.operations.pipes.rejected import Retried
 from clickhouse_byoc.server.database.tables.infrastructure import Infrastructure
 from tests.server.console.conftest import signed_in
-from tests.server.pipes.bodies import KAFKA
+from tests.server.pipes.bodies import BUCKET, EVERYTHING, KAFKA
 from tests.server.pipes.conftest import Site
 
 pytestmark = pytest.mark.cluster
@@ -32,6 +33,22 @@ def test_a_pipe_gets_the_columns_of_the_preview_as_edited(site: Site, fake_disco
     assert "b.json : Cannot parse" in browser.reload().text
     assert "stopping" in browser.press("Stop pipe").text
     assert "no pipes yet" in browser.press("Delete").text
+
+
+def test_the_page_of_a_pipe_has_every_line_of_byoc_pipe_show(
+    site: Site, capsys: pytest.CaptureFixture[str]
+) -> None:
+    made = site.call("POST", body=BUCKET)
+    site.report(site.pipes()[0], **EVERYTHING)
+    capsys.readouterr()
+    print_pipe(site.pipes()[0])
+    lines = [" ".join(each.lower().split()) for each in capsys.readouterr().out.splitlines()]
+    assert {"files loaded", "country 2026/c.csv"} <= {each.rstrip(" ,0123456789") for each in lines}
+    browser = signed_in(site.api)
+    assert "not loaded: country" in browser.open(f"/services/{site.service_id}/pipes").text
+    page = browser.open(f"/services/{site.service_id}/pipes/{made['id']}").text.lower()
+    ageless = ["measured" if each.startswith("measured") else each for each in lines]
+    assert [each for each in ageless if each not in page] == []
 
 
 def test_a_role_is_offered_only_on_aws(site: Site) -> None:

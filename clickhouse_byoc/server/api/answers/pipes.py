@@ -44,6 +44,26 @@ class PipeProgress(Answer):
     """The keys of the files that were overwritten last."""
 
 
+class PipeFact(Answer):
+    name: str
+    value: str
+
+
+class PipeListing(Answer):
+    title: str
+    columns: Sequence[str]
+    rows: Sequence[Sequence[str]]
+    note: str
+
+
+class PipeDetails(Answer):
+    """What `byoc pipe show` prints. The wording is for people, and can change."""
+
+    facts: Sequence[PipeFact]
+    listings: Sequence[PipeListing]
+    """Fields and files that need attention."""
+
+
 class PipeRetry(Answer):
     """A pipe from a bucket has none of these fields: it reads its bad files in the background."""
 
@@ -62,6 +82,7 @@ class Pipe(Answer):
     state: str
     """Such as `Provisioning`, `Running`, `Degraded`, `Stopped`, `Completed` or `Failed`."""
     progress: Added[PipeProgress]
+    details: Added[PipeDetails]
     source: bodies.Source
     destination: bodies.Destination
     field_mappings: Sequence[bodies.FieldMapping]

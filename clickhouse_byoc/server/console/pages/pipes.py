@@ -9,6 +9,7 @@ from uuid import UUID
 from fastapi import APIRouter
 from starlette.responses import Response
 
+from clickhouse_byoc.operations.pipes.wording import IGNORED_FACT
 from clickhouse_byoc.server.console.forms import Form, FormDep, SentLists
 from clickhouse_byoc.server.console.pages.service import ServicePage, ServicePageDep
 from clickhouse_byoc.server.console.pipe_form import (
@@ -37,7 +38,13 @@ async def show_pipes(shown: ServicePage, **values: Any) -> Response:
         failure = refused.text
     path = f"{shown.api_path}/pipes"
     return await shown.render(
-        "pipes.html", pipes=found, failure=failure, sources=SOURCES, path=path, **values
+        "pipes.html",
+        pipes=found,
+        failure=failure,
+        sources=SOURCES,
+        path=path,
+        ignored_fact=IGNORED_FACT,
+        **values,
     )
 
 
@@ -97,6 +104,12 @@ async def create(shown: ServicePageDep, form: FormDep, lists: SentLists) -> Resp
 
 async def typed_secret(shown: ServicePage) -> str:
     return str((await shown.page.request.form()).get("secret", ""))
+
+
+@router.get("/{pipe_id}")
+async def pipe(shown: ServicePageDep, pipe_id: UUID) -> Response:
+    found = await shown.page.get(f"{shown.path}/clickpipes/{pipe_id}")
+    return await shown.render("pipe.html", pipe=found, path=f"{shown.api_path}/pipes")
 
 
 @router.post("/{pipe_id}")
