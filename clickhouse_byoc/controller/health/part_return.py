@@ -15,6 +15,7 @@ from clickhouse_byoc.warehouses.keeper.recovery_statements import drop_detached
 from clickhouse_byoc.warehouses.loss import returning, statements
 from clickhouse_byoc.warehouses.loss.record import TableReport
 from clickhouse_byoc.warehouses.loss.returning import Return
+from clickhouse_byoc.warehouses.server.parts import uncovered_parts
 from clickhouse_byoc.warehouses.server.sharing_statements import table_in
 
 JOURNAL = "/byoc/returns"
@@ -137,14 +138,14 @@ class PartReturn:
         self, steps: Sequence[Return], table: TableLoss, replicas: Sequence["PartReturn"]
     ) -> None:
         """Announces detached copies, checks those that are back, and drops those that are spare."""
-        wanted = returning.fetches_in(self.read_queue())
+        lacking = self.read_lacking()
         detached = self.names(returning.read_detached(*self.name))
         for step in steps:
             if f"attaching_{step.attached_as}" in detached:
                 continue
             if step.attached_as not in detached:
                 self.check(step)
-            elif step.part in wanted:
+            elif step.part in lacking:
                 self.announce(step)
                 continue
             # Beside a loss, a copy may have the only rows of a part that was given up.
@@ -177,7 +178,7 @@ class PartReturn:
     def drop_spare(self, step: Return) -> None:
         """Drops the copy with the new name, unless this replica still needs the part."""
         has_copy = step.attached_as in self.names(returning.read_detached(*self.name))
-        if has_copy and step.part not in returning.fetches_in(self.read_queue()):
+        if has_copy and step.part not in self.read_lacking():
             self.run(drop_detached(table_in(*self.name), [step.attached_as]))
 
     def save(self, step: Return) -> Return:
@@ -189,6 +190,11 @@ class PartReturn:
         later = [name for name in self.keeper.children(self.log) if name > step.after_entry]
         nodes = self.keeper.get_all([f"{self.log}/{name}" for name in later])
         return [node.data.decode(errors="replace") for node in nodes if node]
+
+    def read_lacking(self) -> list[str]:
+        """Returns the parts that the replica wants, unless it has their rows in a merged part."""
+        wanted = returning.fetches_in(self.read_queue())
+        return uncovered_parts(wanted, self.names(returning.read_parts(*self.name)))
 
     def read_queue(self) -> list[dict[str, str]]:
         return self.sql.rows(self.login, self.address, returning.read_queue(*self.name))
