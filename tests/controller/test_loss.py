@@ -89,7 +89,10 @@ class Lake:
         answers: dict[str, list[Row]] = {
             statements.SIGNS: [{"given_up": len(self.logged), "broken": len(broken)} | signs],
             statements.COUNTS: [table | counts | signs],
-            statements.PULSE: [{"uptime_s": 99, "failures": len(broken), "tables": 1}],
+            statements.PULSE: [
+                {"uptime_s": 99, "failures": len(broken), "keeper_errors": 0, "tables": 1}
+            ],
+            statements.UNCONFIRMED_PARTS: [],
             statements.PATHS: [table],
             statements.BLOCKED: [table] * self.is_blocked,
             statements.VIEWS: [],

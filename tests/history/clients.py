@@ -1,6 +1,7 @@
 """Clients with a pool of connections, which write and read their own rows and record the results.
 
-They send no settings, and repeat no request.
+Half of the inserts have a token, and are repeated after a failure as docs/clients.md advises. All
+other requests have no settings, and are sent once.
 """
 
 from __future__ import annotations
@@ -9,6 +10,7 @@ import itertools
 import random
 import ssl
 import threading
+import time
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field
 
@@ -35,6 +37,7 @@ TIMEOUT_S = 15
 PAUSE_S = 0.7
 INSERTS_PER_DELETE = 4
 MAX_BATCH = 20
+MAX_ATTEMPTS = 4
 NUMBERS_PER_CLIENT = 1_000_000
 REFUSED_INSERTS = {"202", "252", "285"}
 """Too many queries, too many parts, too few replicas. After other errors, the rows may be there."""
@@ -149,20 +152,35 @@ class Client:
         return write.result is Result.ACKNOWLEDGED
 
     def write(self, connection: AnyConnection, action: Action, rows: tuple[int, ...]) -> None:
-        start_s = self.clock()
-        if error := failure_to_open(connection):
-            self.record(action, rows, Result.FAILED, start_s, str(error))
-            return
-        answer = self.send(connection, action, rows)
-        self.record(action, rows, result_of(action, answer), start_s, answer.text)
-        if action is Action.INSERT and not answer.failed:
+        """All attempts are one operation."""
+        start_s, result = self.clock(), Result.FAILED
+        has_token = action is Action.INSERT and self.chance.random() < 0.5
+        token = f"{self.name}-{len(self.operations)}" if has_token else ""
+        for attempt in range(MAX_ATTEMPTS if has_token else 1):
+            time.sleep(PAUSE_S if attempt else 0)
+            if error := failure_to_open(connection):
+                detail = str(error)
+                continue
+            answer = self.send(connection, action, rows, token)
+            detail = answer.text
+            if (outcome := result_of(action, answer)) is not Result.FAILED:
+                result = outcome
+            if result is Result.ACKNOWLEDGED:
+                break
+        self.record(action, rows, result, start_s, f"attempt {attempt + 1} {detail}")
+        if action is Action.INSERT and result is Result.ACKNOWLEDGED:
             self.inserted.set()
 
-    def send(self, connection: AnyConnection, action: Action, rows: tuple[int, ...]) -> Answer:
+    def send(
+        self, connection: AnyConnection, action: Action, rows: tuple[int, ...], token: str
+    ) -> Answer:
         if action is Action.DELETE:
             own = f"client = '{self.name}' AND n BETWEEN {rows[0]} AND {rows[-1]}"
             return connection.ask(f"DELETE FROM {self.table} WHERE {own}")
-        insert, values = f"INSERT INTO {self.table} VALUES", [(self.name, n) for n in rows]
+        switch = ", deduplicate_insert = 'enable'" if self.name.startswith("cluster") else ""
+        settings = f" SETTINGS insert_deduplication_token = '{token}'{switch}" if token else ""
+        insert = f"INSERT INTO {self.table}{settings} VALUES"
+        values = [(self.name, n) for n in rows]
         if isinstance(connection, NativeConnection):
             return connection.ask(insert, values)
         return connection.ask(f"{insert} {', '.join(map(str, values))}")

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+from tests.differential.warehouse import comes_true
 from tests.stack.checkout import Checkout
 from tests.stack.sql import cell, connect, password, replica_addresses, service_address
 from tests.stack.traffic import CREATE, TABLE, Connection, Reader, Traffic, Writer
-from tests.waiting import wait_for
+from tests.waiting import SLOW_MACHINE
 
 SERVICES = ("primary", "reports")
 ALL_AT_LAST_S = 60
@@ -33,11 +34,9 @@ def drop_table(stack: Checkout) -> None:
 def every_row_is_there_once(stack: Checkout, load: Traffic) -> None:
     load.stop()
     assert load.rows > 0
-    wait_for(
-        lambda: counted(stack) == {(load.rows, load.rows)},
-        within_s=ALL_AT_LAST_S,
-        what=f"{load.rows} rows once on every replica",
-    )
+    expected = {(load.rows, load.rows)}
+    comes_true(lambda: counted(stack) == expected, within_s=ALL_AT_LAST_S * SLOW_MACHINE)
+    assert counted(stack) == expected, "\n".join(load.failures[-30:])
 
 
 def counted(stack: Checkout) -> set[tuple[int, int]]:

@@ -1,4 +1,4 @@
-"""Blocks a table about a second after a replica has set one of its parts aside."""
+"""Looks at each replica every second, for parts that it has set aside or cannot fetch."""
 
 from collections.abc import Callable
 from dataclasses import dataclass, field
@@ -8,6 +8,7 @@ from functools import partial
 from clickhouse_byoc.controller.clickhouse.missing_parts import read_missing, read_tables
 from clickhouse_byoc.controller.clickhouse.sql_client import Sql, SqlError
 from clickhouse_byoc.controller.cluster import Key
+from clickhouse_byoc.controller.health.failed_inserts import fail_insert
 from clickhouse_byoc.controller.health.loss_survey import LossSurvey
 from clickhouse_byoc.controller.health.rounds import Checks
 from clickhouse_byoc.controller.health.table_checks import is_running
@@ -25,6 +26,7 @@ LIST_TABLES_EVERY = timedelta(seconds=30)
 @dataclass(kw_only=True)
 class WatchedReplica:
     failures: int | None = None
+    keeper_errors: int | None = None
     tables: int | None = None
     attentive_until: datetime
     listed_at: datetime
@@ -72,3 +74,9 @@ class PartWatch:
         if pulse["tables"] != replica.tables or now - replica.listed_at >= LIST_TABLES_EVERY:
             guard.keep_parts(read_tables(sql, login, address))
             replica.tables, replica.listed_at = pulse["tables"], now
+        if pulse["keeper_errors"] != replica.keeper_errors:  # it may have tried to fail an insert
+            if parts := sql.rows(login, address, statements.UNCONFIRMED_PARTS):
+                with guard.open_keeper() as keeper:
+                    for each in parts:
+                        fail_insert(keeper, each["path"], each["name"])
+            replica.keeper_errors = pulse["keeper_errors"]

@@ -40,9 +40,10 @@ class TableGuard:
     lock: threading.Lock = field(default_factory=threading.Lock)
 
     def keep_parts(self, tables: Tables) -> None:
-        """Forbids ClickHouse to give up parts of the tables that are new to this guard."""
+        """Forbids ClickHouse to give up parts and inserts of the tables that are new here."""
         with self.lock:
             wanted = dict(giving_up(each, allowed=not self.keeps_parts) for each in tables.values())
+            wanted |= map(failing_inserts, tables.values())
             self.permit(
                 {node: bits for node, bits in wanted.items() if node not in self.permissions}
             )
@@ -116,6 +117,12 @@ def giving_up(table: TableReport, *, allowed: bool) -> tuple[str, int]:
     """Returns a node and its permissions. A server gives up a part in one transaction with a change
     of this counter, which nothing else writes."""
     return f"{table.path}/lost_part_count", Permissions.ALL ^ (0 if allowed else Permissions.WRITE)
+
+
+def failing_inserts(table: TableReport) -> tuple[str, int]:
+    """Returns a node and its permissions. Only the controller gives up an insert that waits for its
+    quorum: see failed_inserts.py."""
+    return f"{table.path}/quorum/failed_parts", Permissions.ALL ^ Permissions.CREATE
 
 
 def mutations(table: TableReport, *, allowed: bool) -> tuple[str, int]:

@@ -12,13 +12,15 @@ from kazoo.client import KazooClient
 from kazoo.exceptions import KazooException, NodeExistsError, NoNodeError, RolledBackError
 from kazoo.handlers.threading import KazooTimeoutError, SequentialThreadingHandler
 from kazoo.retry import KazooRetry, RetryFailedError
-from kazoo.security import ACL, ANYONE_ID_UNSAFE, OPEN_ACL_UNSAFE
+from kazoo.security import ACL, ANYONE_ID_UNSAFE, OPEN_ACL_UNSAFE, Permissions, make_digest_acl
 
 from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.contract.ports import KEEPER_PORT
 
 TIMEOUT = timedelta(seconds=10)
 MAX_PIPELINED_REQUESTS = 100
+IDENTITY = ("byoc", "controller")
+"""It is no secret. It only tells the controller's requests from those of the servers."""
 
 logging.getLogger("kazoo").setLevel(logging.CRITICAL)  # each failure becomes a KeeperError
 
@@ -99,13 +101,30 @@ class KeeperSession:
         results = self.wait(transaction.commit_async(), queue)
         return not any(isinstance(each, Exception) for each in results)
 
+    def commit_if_unchanged(
+        self, *, create: str, touch: Mapping[str, Znode], delete: Mapping[str, Znode]
+    ) -> bool:
+        """Raises the versions of some nodes, and deletes others, in one transaction with a new node
+        that servers may be forbidden to create. Returns False if a node has changed."""
+        self.wait(self.client.add_auth_async("digest", ":".join(IDENTITY)), create)
+        transaction = self.client.transaction()
+        transaction.create(create)
+        for path, node in touch.items():
+            transaction.set_data(path, node.data, node.version)
+        for path, node in delete.items():
+            transaction.delete(path, node.version)
+        results = self.wait(transaction.commit_async(), create)
+        return not any(isinstance(each, Exception) for each in results)
+
     def permit(self, permissions: Mapping[str, int]) -> None:
-        """Sets what anyone may do with each node. It skips nodes that do not exist."""
+        """Sets what servers may do with each node. It skips nodes that do not exist."""
         paths = list(permissions)
         for start in range(0, len(paths), MAX_PIPELINED_REQUESTS):
             batch = paths[start : start + MAX_PIPELINED_REQUESTS]
             for path, request in [(path, self.client.get_acls_async(path)) for path in batch]:
                 wanted = [ACL(permissions[path], ANYONE_ID_UNSAFE)]
+                if permissions[path] != Permissions.ALL:
+                    wanted.append(make_digest_acl(*IDENTITY, all=True))
                 answer = self.wait(request, path, NoNodeError)
                 # ClickHouse Keeper stores no list for a node that is open to all.
                 if answer and (answer[0] or OPEN_ACL_UNSAFE) != wanted:

@@ -15,6 +15,7 @@ REFUSAL = "This table lacks parts that could not be read. `byoc status` says how
 PULSE = """
 SELECT uptime() AS uptime_s,
     (SELECT sum(value) FROM system.events WHERE event = 'ReplicatedPartChecksFailed') AS failures,
+    (SELECT sum(value) FROM system.errors WHERE name = 'KEEPER_EXCEPTION') AS keeper_errors,
     (SELECT sum(value) FROM system.metrics WHERE metric = 'AttachedReplicatedTable') AS tables
 SETTINGS log_queries = 0 FORMAT JSONEachRow
 """
@@ -52,6 +53,13 @@ FETCHES = "system.replication_queue WHERE type = 'GET_PART'"
 WANTED_PARTS = f"""
 SELECT id, name FROM (SELECT database, table, new_part_name AS name FROM {FETCHES}) AS p
 {OF_TABLES} FORMAT JSONEachRow
+"""  # noqa: S608 - all names are constants
+
+UNCONFIRMED_PARTS = f"""
+SELECT path, name FROM (SELECT database, table, new_part_name AS name FROM {FETCHES}
+    AND required_quorum > 0 AND last_exception != '') AS p
+JOIN (SELECT database, table, zookeeper_path AS path FROM system.replicas) AS replicas
+USING (database, table) SETTINGS log_queries = 0 FORMAT JSONEachRow
 """  # noqa: S608 - all names are constants
 
 PARTS_BESIDE_WANTED = f"""
