@@ -31,6 +31,10 @@ REFUSED = {
     b"\x1f\x8b\x08\0\xff": "compressed with gzip",
     b'{"a": 1}\n{"a": 2}\n': "This is JSON",
     b"": "no rows",
+    b"Region,2025\nNorth,1200\n": "“2025”, which can be a name or a value",
+    b"A100,open\nA101,closed\n": "“A100”, which can be a name or a value",
+    b"Sales,,\na,b,c\n1,2,3\n": "If it is a title",
+    b"a;b,c\nx;1,5\n": "Several delimiters fit",
     b"PAR1 and no more": "incomplete",
 }
 
@@ -72,8 +76,7 @@ def test_values_that_clickhouse_would_change_are_refused(
     running.query(
         "CREATE TABLE data (n UInt8, d Date, p Decimal(4, 1), u IPv4, b Bool) ENGINE = Log"
     )
-    workspace.button("Refresh the tables").click()
-    workspace.page.locator("#tables").get_by_text("data", exact=True).wait_for()
+    workspace.refresh_tables("data")
     good = "255,2024-02-29,1.50,10.0.0.1,TRUE\n"
 
     def add(rows: str) -> str:
@@ -100,6 +103,75 @@ def test_a_late_failure_leaves_no_rows(workspace: Workspace, running: Server) ->
     assert running.query("SELECT count() FROM data") == "0"
 
 
+def test_a_late_failure_in_parquet_leaves_no_rows(workspace: Workspace, running: Server) -> None:
+    rows = "SELECT toInt16(if(number < 2500000, 1, 300)) AS n FROM numbers(2500001)"
+    running.query(f"INSERT INTO FUNCTION file('late.parquet') {rows}")
+    workspace.choose(bytes.fromhex(running.query("SELECT hex(file('late.parquet'))")))
+    workspace.page.get_by_label("Type of n").fill("UInt8")
+    assert "does not fit UInt8" in workspace.load()
+    assert running.query("SELECT count() FROM data") == "0"
+
+
+def test_a_second_click_loads_nothing(workspace: Workspace, running: Server) -> None:
+    workspace.choose(b"n\n1\n2\n")
+    workspace.page.locator("#import-load").dblclick()
+    workspace.button("Show the rows").wait_for()
+    workspace.page.locator("#import-fields:not([disabled])").wait_for(state="attached")
+    assert workspace.page.locator("#import-load").is_hidden()
+    assert running.query("SELECT count() FROM data") == "2"
+    workspace.choose(b"n\n1\n2\n")
+    workspace.select("Load into", "An existing table")
+    assert "had 2 rows before, and has 4 now" in workspace.load(), "the same file, on purpose"
+
+
+def test_a_failure_that_leaves_rows_cannot_be_repeated(
+    workspace: Workspace, running: Server
+) -> None:
+    running.query("CREATE TABLE data (n UInt8) ENGINE = Memory")
+    running.query("CREATE TABLE sink (n UInt8) ENGINE = Null")
+    failing = "SELECT throwIf(n + sleep(1) = 2) AS n FROM data"
+    running.query(f"CREATE MATERIALIZED VIEW failing TO sink AS {failing}")
+    workspace.refresh_tables("data")
+    workspace.choose(b"n\n1\n2\n")
+    workspace.select("Load into", "An existing table")
+    # The rows of this insert stand for those of the load, which a failing view may leave or not.
+    with workspace.page.expect_request(lambda request: "sql=INSERT" in request.url):
+        workspace.page.locator("#import-load").click()
+    running.query("INSERT INTO data VALUES (1)")
+    workspace.button("Show the rows").wait_for()
+    assert "before you repeat the load" in workspace.file_message
+    assert workspace.page.locator("#import-load").is_hidden()
+
+
+def test_edits_survive_another_target_and_other_options(
+    workspace: Workspace, running: Server
+) -> None:
+    running.query("CREATE DATABASE IF NOT EXISTS other")
+    running.query("CREATE TABLE data (x String, y String) ENGINE = Log")
+    workspace.refresh_tables("data")
+    field = workspace.page.get_by_label
+    workspace.choose(b"a,b,c\n1,1.200,1/5/26\n")
+    field("Name of a").fill("id")
+    field("Type of a").fill("UInt8")
+    workspace.select("Order by", "c")
+    workspace.select("Load into", "An existing table")
+    workspace.select("Column for a", "y (String)")
+    workspace.select("Column for b", "Do not load")
+    workspace.select("Target database", "other")
+    workspace.select("Target database", "default")
+    assert field("Column for a").input_value() == "y"
+    assert field("Column for b").locator(":checked").inner_text() == "Do not load"
+    workspace.select("Load into", "A new table")
+    workspace.select("Target database", "other")
+    workspace.select("Numbers", "1.234,5")
+    workspace.select("Dates", "Month first")
+    workspace.load()
+    loaded = contents(running, "other.data")
+    key = running.query("SELECT sorting_key FROM system.tables WHERE database = 'other'")
+    running.query("DROP DATABASE other SYNC")
+    assert (loaded, key) == ("id\tb\tc\nUInt8\tInt64\tDate\n1\t1200\t2026-01-05", "c")
+
+
 def test_parquet_loads_under_other_names_and_types(workspace: Workspace, running: Server) -> None:
     workspace.run("SELECT toInt64(number * 300) AS n, [toString(number)] AS `a b` FROM numbers(2)")
     workspace.choose(workspace.download("Parquet").path().read_bytes(), "data.parquet")
@@ -123,6 +195,7 @@ def test_only_lasting_databases_are_offered(workspace: Workspace) -> None:
 def test_years_as_names_cyrillic_and_long_numbers(workspace: Workspace, running: Server) -> None:
     content = "name,2023,2024\nЮлия,12345678901234567.89,0.30000000000000004\n"
     workspace.choose(content.encode("cp1251"), "years.csv")
+    workspace.select("First line", "Column names")
     workspace.load()
     assert contents(running, "years").splitlines() == [
         "name\t2023\t2024",

@@ -62,6 +62,14 @@ class Workspace:
     def wait_for_file(self) -> None:
         self.page.locator("#import-load:enabled, #import .message.bad").first.wait_for()
 
+    def select(self, label: str, choice: str) -> None:
+        self.page.locator("#import").get_by_label(label, exact=True).select_option(label=choice)
+        self.wait_for_file()
+
+    def refresh_tables(self, expected: str) -> None:
+        self.button("Refresh the tables").click()
+        self.page.locator("#tables").get_by_text(expected, exact=True).wait_for()
+
     def load(self) -> str:
         self.page.locator("#import-load").click()
         self.page.locator("#import-fields:not([disabled])").wait_for(state="attached")

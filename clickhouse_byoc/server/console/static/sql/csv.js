@@ -39,6 +39,7 @@ export function decodeText(bytes, encoding) {
 }
 
 // The delimiter that gives most of the first records the same number of fields. Excel may name it in a first line.
+// It is "" if two fit equally well.
 export function detectLayout(text) {
   const named = /^"?sep=(.)"?\r?\n/i.exec(text);
   if (named && DELIMITERS.includes(named[1])) return { delimiter: named[1], skip: 1 };
@@ -49,10 +50,11 @@ export function detectLayout(text) {
     } catch {
       // Quotes end where another delimiter follows. The records so far count.
     }
-    return Math.max(0, ...widths.map((width) => (width > 1 ? widths.filter((each) => each === width).length + width / 1e6 : 0)));
+    return Math.max(0, ...widths.map((width) => (width > 1 ? widths.filter((each) => each === width).length : 0)));
   };
   const scores = DELIMITERS.map(score);
-  return { delimiter: DELIMITERS[scores.indexOf(Math.max(...scores))], skip: 0 };
+  const best = DELIMITERS.filter((_, index) => scores[index] === Math.max(...scores));
+  return { delimiter: best.length === 1 || !Math.max(...scores) ? best[0] : "", skip: 0 };
 }
 
 export const isBlank = (fields) => fields.every((each) => !each.trim());

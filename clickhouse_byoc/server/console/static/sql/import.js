@@ -4,12 +4,12 @@ import { FileProblem } from "./csv.js";
 import { readCsv } from "./csv_source.js";
 import { byId, count, element, note, paragraph, size } from "./dom.js";
 import { TYPES, tableName } from "./language.js";
-import { countRows, createTable, describe, insertion, report, resolveTypes } from "./loading.js";
+import { countRows, createTable, describe, insertion, report, resolveTypes, wake } from "./loading.js";
 import { isParquet, readParquet } from "./parquet_source.js";
 import { columnsOf, schema } from "./schema.js";
-import { page } from "./service.js";
+import { newId, page } from "./service.js";
 
-const SKIP = "skip";
+const SKIP = "\0";
 const dialog = byId("import");
 const part = (name) => byId(`import-${name}`);
 const say = (...nodes) => part("messages").replaceChildren(...nodes);
@@ -17,7 +17,7 @@ const isNew = () => part("mode").value === "new";
 const chosenTable = () => ({ database: part("database").value, name: part("table").value.trim() });
 const findTable = ({ database, name }) => schema.tables.find((each) => each.database === database && each.name === name);
 
-// The file in the dialog: what was read from it, and the INSERT while it runs.
+// The file in the dialog: what was read from it, what the person has changed, and the INSERT while it runs.
 let current;
 let workspace;
 
@@ -42,10 +42,11 @@ export function offerImport(actions) {
     target.value = "";
   };
   part("options").onchange = ({ target }) => {
-    current.chosen[target.name] = target.type === "checkbox" ? target.checked : target.type === "number" ? Number(target.value) : target.value;
+    current.chosen[target.name] = target.type === "number" ? Number(target.value) : target.value;
     read();
   };
   part("mode").onchange = part("database").onchange = showColumns;
+  part("sorting").onchange = ({ target }) => (current.sortedBy = target.value);
   part("table").oninput = () => isNew() || showColumns();
   part("form").onsubmit = (event) => {
     event.preventDefault();
@@ -65,7 +66,7 @@ function open(files) {
   if (current?.isLoading || !files.length) return;
   const [file] = files;
   current?.abort?.abort();
-  current = { file, chosen: {} };
+  current = { file, chosen: {}, edits: new Map(), token: newId() };
   part("form").reset();
   part("name").textContent = file.name;
   part("table").value = suggestedName(file);
@@ -93,9 +94,10 @@ async function read() {
   const options = {};
   current.source = undefined;
   showSource();
-  say(note("", page.state === "idle" ? "Waking the service, which infers the types…" : "Reading the file…"));
+  say(note("", page.state === "idle" ? "Waking the service…" : "Reading the file…"));
   try {
     const source = await (await isParquet(file) ? readParquet : readCsv)(file, { chosen, options, describe, signal });
+    await wake();
     if (!schema.databases.length) await workspace.refresh();
     signal.throwIfAborted();
     current.source = source;
@@ -105,7 +107,9 @@ async function read() {
     say(problem(error));
   }
   part("options").hidden = !options.encoding;
-  for (const [name, value] of Object.entries(options)) part("options").elements[name][name === "header" ? "checked" : "value"] = value;
+  for (const [name, value] of Object.entries(options)) part("options").elements[name].value = value;
+  part("options").elements.total.closest(".field").hidden = options.total === undefined;
+  part("options").elements.century.closest(".field").hidden = !(current.source?.hasShortYears && options.dates);
   showSource();
 }
 
@@ -123,12 +127,14 @@ async function showColumns() {
   const { source } = current;
   current.database = part("database").value;
   const table = !isNew() && findTable(chosenTable());
+  part("load").disabled = true; // the targets are still those of another table
   const existing = table ? (await columnsOf(table).catch(() => [])).filter((each) => !["MATERIALIZED", "ALIAS"].includes(each.defaultKind)) : [];
   if (source !== current.source || table !== (!isNew() && findTable(chosenTable()))) return;
+  part("load").disabled = Boolean(current.isLoading);
   const names = isNew() ? [] : schema.tables.filter((each) => each.database === current.database).map((each) => new Option(each.name));
   part("tables").replaceChildren(...names);
   part("sorting").closest(".field").hidden = !isNew();
-  part("sorting").replaceChildren(new Option("Nothing", ""), ...source.columns.map((each, index) => new Option(each.name, index)));
+  part("sorting").replaceChildren(new Option("Nothing", ""), ...source.columns.map(({ name }) => new Option(name, name, false, name === current.sortedBy)));
   part("load").textContent = `${isNew() ? "Create and load" : "Add"} ${source.rows ? count(source.rows, "row") : "the rows"}`;
   const rows = source.columns.map((column, index) => (isNew() ? newColumn(column, index) : mappedColumn(column, index, existing)));
   current.targets = () => rows.map((each) => each.target()).filter(Boolean);
@@ -139,22 +145,37 @@ async function showColumns() {
   )));
 }
 
+// Edits belong to a column of the file, so they outlast another target and other options.
+function editsOf({ name }) {
+  if (!current.edits.has(name)) current.edits.set(name, {});
+  return current.edits.get(name);
+}
+
 function newColumn(column, index) {
-  const name = element("input", { type: "text", value: column.name, required: true, ariaLabel: `Name of ${column.name}` });
-  const type = element("input", { type: "text", value: column.type, required: true, ariaLabel: `Type of ${column.name}`, className: "mono", spellcheck: false });
+  const edits = editsOf(column);
+  const input = (key, properties) => element("input", {
+    type: "text", value: edits[key] ?? column[key], required: true, oninput: ({ target }) => (edits[key] = target.value), ...properties,
+  });
+  const name = input("name", { ariaLabel: `Name of ${column.name}` });
+  const type = input("type", { ariaLabel: `Type of ${column.name}`, className: "mono", spellcheck: false });
   type.setAttribute("list", "import-types");
   return { controls: [name, type], target: () => ({ index, name: name.value.trim(), type: type.value }) };
 }
 
 // A column without a match has to be chosen or skipped.
-function mappedColumn({ name }, index, existing) {
-  const match = existing.find((each) => each.name === name) ?? existing.find((each) => each.name.toLowerCase() === name.toLowerCase());
-  const choices = existing.map((each, place) => new Option(`${each.name} (${each.type})`, place, false, each === match));
-  const select = element("select", { required: existing.length > 0, ariaLabel: `Column for ${name}` }, new Option("Choose…", ""), new Option("Do not load", SKIP), ...choices);
-  return { controls: [select], target: () => existing[select.value] && { ...existing[select.value], index } };
+function mappedColumn(column, index, existing) {
+  const edits = editsOf(column);
+  const named = (name) => existing.find((each) => each.name === name);
+  const match = (name) => named(name) ?? existing.find((each) => each.name.toLowerCase() === name.toLowerCase());
+  const choices = existing.map(({ name, type }) => new Option(`${name} (${type})`, name));
+  const select = element("select", { required: existing.length > 0, ariaLabel: `Column for ${column.name}` }, new Option("Choose…", ""), new Option("Do not load", SKIP), ...choices);
+  select.value = edits.target === SKIP ? SKIP : (edits.target ? named(edits.target) : match(edits.name?.trim() ?? column.name) ?? match(column.name))?.name ?? "";
+  select.onchange = () => (edits.target = select.value);
+  return { controls: [select], target: () => named(select.value) && { ...named(select.value), index } };
 }
 
 async function load() {
+  if (current.isLoading || current.isFinished) return;
   const table = chosenTable();
   const { source } = current;
   let isCreated = false;
@@ -165,16 +186,18 @@ async function load() {
     if (!current.targets().length) throw new FileProblem("No column is chosen.");
     const targets = isNew() ? await resolveTypes(current.targets()) : current.targets();
     const content = await source.insert(targets);
-    if (isNew()) await createTable(table, targets, targets[part("sorting").value]);
+    if (isNew()) await createTable(table, targets, targets[part("sorting").selectedIndex - 1]);
     isCreated = isNew();
     const before = await countRows(table);
     current.abort.signal.throwIfAborted();
     say(note("", paragraph(`Loading ${size(content.rows.size)}…`), element("progress", { ariaLabel: "Loading" })));
-    const execution = current.execution = insertion(table, targets, content);
+    const execution = current.execution = insertion(table, targets, content, current.token);
     await execution.run(content.rows);
-    const [kind, text] = report(execution, { table, before, after: await countRows(table), expected: source.rows });
+    const after = await countRows(table);
+    const [kind, text] = report(execution, { table, before, after, expected: source.rows });
     say(note(kind, paragraph(isCreated && kind === "bad" && "The table was created. ", text), execution.error?.status && element("pre", { tabIndex: 0 }, execution.error.message)));
-    if (execution.state !== "failed") finish(table);
+    // A failing materialized view leaves the rows in the table.
+    if (execution.state !== "failed" || after !== before || after === undefined) finish(table);
   } catch (error) {
     say(problem(error, isCreated ? "The table was created, and is empty." : "Nothing was loaded."));
   }
@@ -194,7 +217,7 @@ function setLoading(isLoading) {
 
 // The same file cannot be sent again by a second click.
 function finish(table) {
-  part("load").hidden = part("fields").hidden = true;
+  current.isFinished = part("load").hidden = part("fields").hidden = true;
   part("close").textContent = "Close";
   part("query").hidden = !table;
   part("query").onclick = () => {

@@ -10,12 +10,9 @@ const ADMIN = { writes: true, wakes: true };
 // As one block, the file is parsed completely before anything is written.
 const ONE_BLOCK = `async_insert = 0, input_format_parallel_parsing = 0, max_insert_threads = 1, max_insert_block_size = 1000000000,
 min_insert_block_size_rows = 1000000000, min_insert_block_size_bytes = 100000000000`;
-const INFERENCE = {
-  max_query_size: String(16 * 1024 ** 2),
-  input_format_csv_detect_header: "0",
-  input_format_try_infer_exponent_floats: "1",
-  schema_inference_make_columns_nullable: "auto",
-};
+const INFERENCE = { max_query_size: String(16 * 1024 ** 2), schema_inference_make_columns_nullable: "auto" };
+
+export const wake = () => ask("SELECT 1", ADMIN);
 
 export async function describe(format, data) {
   const rows = await ask(`DESCRIBE format(${format}, ${data})`, { ...ADMIN, settings: { ...INFERENCE, print_pretty_type_names: "0" } });
@@ -36,8 +33,10 @@ export async function createTable(table, targets, sortedBy) {
   await ask(`CREATE TABLE ${tableName(table)} (${columns}) ENGINE = MergeTree ORDER BY ${key}`, { ...ADMIN, settings: { log_queries: "1" } });
 }
 
-export function insertion(table, targets, { settings, source }) {
-  const sql = `INSERT INTO ${tableName(table)} (${targets.map((each) => quoted(each.name)).join(", ")}) SETTINGS ${ONE_BLOCK}, ${settings} ${source}`;
+// With the token, a table drops a second attempt if the first has left rows that no count has shown yet.
+export function insertion(table, targets, { settings, source }, token) {
+  const once = `insert_deduplicate = 1, insert_deduplication_token = ${literal(token)}`;
+  const sql = `INSERT INTO ${tableName(table)} (${targets.map((each) => quoted(each.name)).join(", ")}) SETTINGS ${ONE_BLOCK}, ${once}, ${settings} ${source}`;
   return new Execution({ sql, reads: false }, { writes: true });
 }
 
@@ -50,6 +49,7 @@ export function report({ state }, { table, before, after, expected }) {
   const isKnown = before !== undefined && after !== undefined;
   const contents = isKnown ? `${name} had ${count(before, "row")} before, and has ${after.toLocaleString("en")} now.` : `The rows of ${name} could not be counted.`;
   if (state === "unknown") return ["bad", `ClickHouse did not say how the load ended. ${contents} Count them again before you repeat the load.`];
+  if (state === "failed" && before !== after) return ["bad", `The load failed. ${contents} Look at its rows and its materialized views before you repeat the load.`];
   if (state !== "done") return ["bad", `The load ${state === "failed" ? "failed" : "was cancelled"}. ${contents}`];
   if (!isKnown || after - before === expected || (expected === undefined && after > before)) {
     return ["good", `Loaded ${isKnown ? count(after - before, "row") : "the file"}. ${contents}`];

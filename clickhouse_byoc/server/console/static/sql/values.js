@@ -2,57 +2,24 @@
 
 import { plainType } from "./language.js";
 
-const NUMBERS = {
-  point: { form: /^[-+]?([1-9]\d{0,2}([,' \u00a0\u202f’]\d{3})+|\d+)(\.\d+)?(e[-+]?\d+)?$/i, plain: (text) => text.replace(/[,'’\s]/g, "") },
-  comma: { form: /^[-+]?([1-9]\d{0,2}([.' \u00a0\u202f’]\d{3})+|\d+)(,\d+)?(e[-+]?\d+)?$/i, plain: (text) => text.replace(/[.'’\s]/g, "").replace(",", ".") },
-};
 const DECIMAL = /^[-+]?(?=\.?\d)0*(\d*)(?:\.(\d*?)0*)?$/;
-const FLOAT = /^[-+]?((\d+\.?\d*|\.\d+)(e[-+]?\d+)?|nan|inf(inity)?)$/i;
-const LOCAL_DATE = /^(\d{1,4})([./-])(\d\d?)\2(\d{1,4})(?:,? (\d\d?):(\d\d)(:\d\d(?:\.\d+)?)?(?: ?([AP])M)?)?$/i;
+const NOT_FINITE = /^[-+]?(nan|inf(inity)?)$/i;
 const ISO_DATE = /^(\d{4}-\d\d-(\d\d))(?:[T ]((?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d)(?:\.(\d*?)0*)?(Z|[-+]\d\d(?::?\d\d)?)?)?$/;
 const DATE_RANGES = { Date: ["1970-01-01", "2149-06-06"], DateTime: ["1970-01-01", "2106-02-06"], Date32: ["1900-01-01", "2299-12-31"], DateTime64: ["1900-01-01", "2262-04-10"] };
 
 export const isMissing = (text) => text === "\\N" || !text.trim();
 
-// null for a number that is not written in the chosen style.
-export function plainNumber(text, style) {
-  const signed = text.trim().replace(/^\u2212/, "-");
-  if (NUMBERS[style]?.form.test(signed)) return NUMBERS[style].plain(signed);
-  return style === "comma" && signed.includes(".") ? null : signed;
-}
-
-export function plainDate(text, order) {
-  const found = LOCAL_DATE.exec(text.trim());
-  if (!found) return text.trim().replace(/(T\d\d:\d\d)(?=$|[Z+-])/, "$1:00");
-  const [, first, , second, third, hour, minute, rest = ":00", half] = found;
-  const [year, month, day] = first.length === 4 ? [first, second, third] : { dmy: [third, second, first], mdy: [third, first, second] }[order] ?? [];
-  if (year?.length !== 4 || (half && hour > 12)) return text;
-  const two = (number) => String(number).padStart(2, "0");
-  const time = hour ? ` ${two(half ? (hour % 12) + (/p/i.test(half) ? 12 : 0) : hour)}:${minute}${rest}` : "";
-  return `${year}-${two(month)}-${two(day)}${time}`;
-}
-
-// A style is chosen only if some value can be read in no other way, and none contradicts it.
-export function detectStyles(values, delimiter) {
-  const only = (style, other) => values.some((each) => NUMBERS[style].form.test(each) && !NUMBERS[other].form.test(each));
-  const [point, comma] = [only("point", "comma"), only("comma", "point")];
-  const dates = values.map((each) => LOCAL_DATE.exec(each)).filter((each) => each?.[4].length === 4);
-  const [dmy, mdy] = [dates.some((each) => each[1] > 12 || each[2] === "."), dates.some((each) => each[3] > 12)];
-  return {
-    numbers: point === comma || (comma && delimiter === ",") ? "" : point ? "point" : "comma",
-    dates: dmy === mdy ? "" : dmy ? "dmy" : "mdy",
-  };
-}
-
-// Why a column with this value has to stay text until the person decides, if it has to.
-export function ambiguity(text, { numbers, dates, delimiter }) {
-  if (!dates && LOCAL_DATE.exec(text)?.[4].length === 4) return "Choose under Dates how to read it.";
-  const isGrouped = /^-?[1-9]\d{0,2}[.,]\d{3}$/.test(text) && (delimiter !== "," || text.includes(","));
-  return !numbers && isGrouped ? "Choose under Numbers how to read it." : "";
-}
-
-// Whether a number would lose what makes it a code, such as a postal code or a phone number.
-export const isCode = (text) => /^(0\d|\+\d+$|-?\d{20})/.test(text);
+// Forms that a number would not keep.
+const CODES = [
+  /^-?0\d/, // a postal code
+  /^\+(?!\d+[.,]\d{1,6}$)/, // a phone number
+  /^\d+( \d+)+$/,
+  /^\(\d+\)$/,
+  /^-?\d{16,}$/, // a card or an account
+  /^-?(\d+e|\d\d+e[-+])\d+$/i, // 12E3, while programs write 1.2E4 or 1e+04
+  /^\d+(\.\d+){3}$/, // an IP address
+];
+export const isCode = (text) => CODES.some((form) => form.test(text.trim()));
 
 // Whether Float64 would change a digit of the number.
 export function losesDigits(text) {
@@ -62,24 +29,25 @@ export function losesDigits(text) {
 }
 
 // A function that returns the text to load, or null if the value does not fit. ClickHouse itself refuses bad values of other types.
-export function converter(type, { numbers, dates }) {
+export function converter(type, styles) {
   const [, family, first, second] = /^(\w*)(?:\((\d+)(?:, (\d+))?)?/.exec(plainType(type));
   const number = (fits) => (text) => {
-    const plain = plainNumber(text, numbers);
-    return plain === null ? null : fits(plain.replace(/^\+/, ""));
+    const plain = styles.number(text);
+    return plain === null ? null : fits(family.includes("Float") ? plain : withoutExponent(plain));
   };
   const integer = /^(U?)Int(\d+)$/.exec(family);
   if (integer) {
     const wrap = integer[1] ? BigInt.asUintN : BigInt.asIntN;
     return number((text) => {
-      const whole = /^(-?\d+)(\.0*)?$/.exec(text) && BigInt(text.split(".")[0]);
+      const whole = /^-?\d+(\.0*)?$/.exec(text) && BigInt(text.split(".")[0]);
       return whole !== null && wrap(Number(integer[2]), whole) === whole ? String(whole) : null;
     });
   }
   if (family.includes("Float")) {
     const round = family === "Float64" ? Number : Math.fround;
-    const isKept = (text) => !/\d/.test(text) || (Number.isFinite(round(text)) && (!/^-?\d+$/.test(text) || BigInt(round(text)) === BigInt(text)));
-    return number((text) => (FLOAT.test(text) && isKept(text) ? text : null));
+    const isInRange = (text) => Number.isFinite(round(text)) && (round(text) !== 0 || !/^[^e]*[1-9]/i.test(text));
+    const finite = number((text) => (isInRange(text) && (!/^-?\d+$/.test(text) || BigInt(round(text)) === BigInt(text)) ? text : null));
+    return (text) => (NOT_FINITE.test(text.trim()) ? text.trim().replace("+", "") : finite(text));
   }
   if (family === "Decimal") {
     return number((text) => {
@@ -87,15 +55,23 @@ export function converter(type, { numbers, dates }) {
       return found && whole.length <= first - second && fraction.length <= second ? text : null;
     });
   }
-  if (family in DATE_RANGES) return (text) => checkedDate(plainDate(text, dates), family, Number(first ?? 0));
+  if (family in DATE_RANGES) return (text) => checkedDate(styles.date(text) ?? text.trim(), family, Number(first ?? 0));
   if (family === "Bool") return (text) => (/^(true|false|yes|no|[01tfyn])$/i.test(text.trim()) ? text.trim().toLowerCase() : null);
   return family.endsWith("String") ? (text) => text : (text) => text.trim();
+}
+
+function withoutExponent(text) {
+  const [found, sign, whole, fraction = "", exponent] = /^(-?)(\d*)(?:\.(\d+))?e(-?\d\d?)$/i.exec(text) ?? [];
+  if (!found) return text;
+  const place = whole.length + Number(exponent);
+  const digits = place < 1 ? "0".repeat(1 - place) + whole + fraction : (whole + fraction).padEnd(place, "0");
+  return `${sign}${digits.slice(0, Math.max(place, 1))}.${digits.slice(Math.max(place, 1))}0`;
 }
 
 function checkedDate(text, family, digits) {
   const hasTime = family.startsWith("DateTime");
   if (hasTime && /^[1-3]\d{9}$/.test(text)) return text; // seconds since 1970
-  const [found, date, day, time = "00:00:00", fraction = "", zone = ""] = ISO_DATE.exec(text) ?? [];
+  const [found, date, day, time = "00:00:00", fraction = "", zone = ""] = ISO_DATE.exec(text.replace(/^(\d{4})(\d\d)(\d\d)$/, "$1-$2-$3")) ?? [];
   const [earliest, latest] = DATE_RANGES[family];
   if (!found || date < earliest || date > latest || new Date(date).getUTCDate() !== Number(day) || fraction.length > digits) return null;
   if (hasTime) return `${date} ${time}${fraction && `.${fraction}`}${zone}`;
@@ -103,4 +79,4 @@ function checkedDate(text, family, digits) {
 }
 
 // The next type to try for a column in which a value does not fit.
-export const widerType = (type) => ({ Int64: "Float64", UInt64: "Float64", Date: "Date32", Date32: "DateTime64(3)", DateTime: "DateTime64(3)", "DateTime64(3)": "DateTime64(9)" })[type] ?? "String";
+export const widerType = (type) => ({ Int64: "Float64", Date: "Date32", Date32: "DateTime64(3)", DateTime: "DateTime64(3)", "DateTime64(3)": "DateTime64(9)" })[type] ?? "String";
