@@ -376,7 +376,7 @@ def test_no_rows_still_show_the_columns() -> None:
     made = console()
     assert print_rows(['["n"]', '["UInt64"]'], made) == 0
     assert written(made) == ["n"]
-    assert print_rows([], console()) == 0
+    assert print_rows([], console()) is None
 
 
 def test_an_error_among_the_rows_is_an_error() -> None:

@@ -13,7 +13,7 @@ from dataclasses import dataclass
 import httpx
 
 from clickhouse_byoc.cli.errors import CliError
-from clickhouse_byoc.cli.output import pluralize, say
+from clickhouse_byoc.cli.output import say
 from clickhouse_byoc.common.lines import stream_lines
 from clickhouse_byoc.operations.durations import duration
 from clickhouse_byoc.operations.sql.target import Target
@@ -72,8 +72,23 @@ def send(client: httpx.Client, target: Target, request: Request) -> None:
     except KeyboardInterrupt:
         raise CliError("Interrupted; the query may still run.", kill(query_id)) from None
     if table:
-        rows = "done" if count is None else pluralize(count, "row")
-        say(f"{rows} in {duration(time.monotonic() - started_s)}")
+        say(f"{outcome(response, count)} in {duration(time.monotonic() - started_s)}")
+
+
+def outcome(response: httpx.Response, printed: int | None) -> str:
+    """Counts the rows printed, or else those written, which include those of materialized views."""
+    if printed is not None:
+        return rows_text(printed)
+    written = int(summary_of(response).get("written_rows", 0))
+    return f"{rows_text(written)} written" if written else "done"
+
+
+def rows_text(count: int) -> str:
+    return "1 row" if count == 1 else f"{count:,} rows"
+
+
+def summary_of(response: httpx.Response) -> dict[str, str]:
+    return dict(json.loads(response.headers.get(SUMMARY_HEADER, "{}")))
 
 
 def parameters(request: Request, query_id: str, *, table: bool) -> dict[str, str | list[str]]:
@@ -93,8 +108,7 @@ def refuse_errors(response: httpx.Response) -> None:
 
 def received_nothing(response: httpx.Response) -> bool:
     """This happens, for example, with a file that has only a header."""
-    summary = json.loads(response.headers.get(SUMMARY_HEADER, "{}"))
-    return bool(summary.get("read_rows") == "0")
+    return summary_of(response).get("read_rows") == "0"
 
 
 def last_of(response: httpx.Response) -> str:

@@ -17,13 +17,14 @@ NULL = "ᴺᵁᴸᴸ"
 NUMBER_PREFIXES = ("Int", "UInt", "Float", "Decimal", "Nullable(Int", "Nullable(UInt")
 
 
-def print_rows(lines: Iterable[str], console: Console) -> int:
-    """`lines` are JSON arrays of names, types and rows; returns the number of rows."""
+def print_rows(lines: Iterable[str], console: Console) -> int | None:
+    """Prints JSON arrays of names, types and rows. Returns the number of rows, or None for a
+    statement without a result."""
     rows = (parsed(line) for line in lines if line)
     names = next(rows, None)
     types = next(rows, None)
     if names is None or types is None:
-        return 0
+        return None
     printed, widths = 0, [0] * len(names)
     while batch := list(islice(rows, ROWS_AT_A_TIME)):
         cells = [[cell(value) for value in row] for row in batch]

@@ -196,3 +196,14 @@ def test_a_session_that_its_replica_does_not_know_is_refused(sql: Typed) -> None
     later = Session(database="default", statements=3).parameters(1)
     with pytest.raises(Exception, match="SESSION_NOT_FOUND"):
         sql.server.query("SELECT currentDatabase()", **later)
+
+
+def test_a_terminal_shows_the_rows_that_were_written(sql: Typed) -> None:
+    sql.patch.setattr(sys.stdout, "isatty", lambda: True)
+    sql(
+        "CREATE TEMPORARY TABLE counted (n UInt64); SELECT * FROM counted;"
+        " INSERT INTO counted SELECT * FROM numbers(3000000); INSERT INTO counted FORMAT CSV",
+        stdin=b"1\n",
+    )
+    outcomes = [line.partition(" in ")[0] for line in sql.told.splitlines()]
+    assert outcomes == ["done", "0 rows", "3,000,000 rows written", "1 row written"]
