@@ -16,6 +16,7 @@ from clickhouse_byoc.operations.cluster import PIPE, SECRET, SERVICE, Cluster
 from clickhouse_byoc.operations.pipes.pipes import Pipes
 from tests.cli.conftest import Byoc
 from tests.cli.play import Play, play_on
+from tests.fake_pipe_check import ABSENT, fake_pipe_check
 from tests.kube_api import KubeApi
 
 INTO = ("--service", "piped", "--table", "events", "--column", "id:UInt64", "--no-wait")
@@ -30,7 +31,8 @@ def play(kube_api: KubeApi, folder: Path, monkeypatch: pytest.MonkeyPatch) -> It
     made = play_on(kube_api)
     spec = {"warehouse": "main", "role": "secondary", "replicas": 1}
     made.make(SERVICE, "piped", spec | {"memory": {"minGib": 8, "maxGib": 8}})
-    yield made
+    with fake_pipe_check():
+        yield made
     cluster = Cluster(made.client)
     for kind, labels in ((PIPE, {}), (SECRET, {PIPE_LABEL: "events"})):
         for each in cluster.list(kind, NAMESPACE, labels=labels):
@@ -110,6 +112,8 @@ def test_stop_start_and_delete(byoc: Byoc, pipes: Pipes, play: Play):
         ((*KAFKA, "--map", "_offset=position"), "position, which is not a column"),
         ((*KAFKA, "--column", "id"), "id:UInt64"),
         ((*KAFKA, "--service", "absent"), "There is no service 'absent'"),
+        ((*KAFKA, "--username", "loader", "--database", ABSENT), "no database"),
+        ((*BUCKET, "--database", ABSENT), "no database"),
         ((*BUCKET, "--access-key-id", "AKIA"), "BYOC_PIPE_SECRET_ACCESS_KEY"),
         ((*BUCKET, "--role", "arn:aws:iam::111122223333:role/Admin"), "ClickHouseAccessRole"),
         ((*BUCKET, "--url", "https://me:sesame@host/a/*"), "user name or password"),
@@ -147,16 +151,10 @@ POSTGRES = (
 )
 
 
-def test_a_postgres_pipe_is_created_only_after_the_check(byoc: Byoc, pipes: Pipes, monkeypatch):
-    def fake_check(self: Pipes, new) -> list[str]:
-        if new.spec["destination"]["database"] == "refused":
-            raise InvalidRequestError("wal_level is replica.")
-        return ["CREATE TABLE orders"]
-
-    monkeypatch.setattr(Pipes, "postgres_tables", fake_check)
+def test_a_postgres_pipe_is_created_only_after_the_check(byoc: Byoc, pipes: Pipes):
     assert "--ca-file" in byoc(*POSTGRES).err
     assert "not a column of a --table" in byoc(*POSTGRES, "--no-tls", "--exclude", "other.a").err
-    assert "wal_level" in byoc(*POSTGRES, "--no-tls", "--database", "refused").err
+    assert "no database" in byoc(*POSTGRES, "--no-tls", "--database", ABSENT).err
     assert "CREATE TABLE orders;" in byoc(*POSTGRES, "--no-tls", "--dry-run").ok().out
     assert pipes.all() == []
 

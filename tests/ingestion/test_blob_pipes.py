@@ -19,6 +19,7 @@ from tests.clickhouse.fixtures import network  # noqa: F401 - a fixture
 from tests.clickhouse.object_stores import BlobStore, blob, owners_api
 from tests.ingestion.pipes.files import Folder, written_as
 from tests.ingestion.pipes.lab import Lab, running_lab
+from tests.ingestion.pipes.refusals import refusal
 from tests.local.azure.storage import KEY, Storage
 from tests.warehouses.samples import MAIN
 
@@ -99,6 +100,16 @@ def test_a_continuous_pipe_with_a_signature_reports_a_failing_view(lab: Lab) -> 
     assert lab.await_ids("going", folder.rows) == folder.rows
     assert signed.rpartition("sig=")[2] not in lab.everything_readable()
     lab.delete("going")
+
+
+def test_a_new_pipe_is_refused_without_its_container_or_its_key(lab: Lab) -> None:
+    folder, key = Blobs(lab=lab, name="tried"), with_key(lab)
+    assert "No file matches" in refusal(lab, folder.source(), key)
+    folder.add("1.json")
+    assert refusal(lab, folder.source(), key) == ""
+    assert "container does not exist" in refusal(lab, folder.source(url="az://absent/*"), key)
+    wrong = {"connection_string": key["connection_string"].replace(KEY, KEY.swapcase())}
+    assert "403" in refusal(lab, folder.source(), wrong)
 
 
 def test_a_missing_container_is_reported_and_not_created(lab: Lab) -> None:

@@ -141,17 +141,23 @@ def refused_backup(stack: Checkout) -> Iterator[None]:
 
 @contextmanager
 def broken_pipes(stack: Checkout) -> Iterator[None]:
-    """Over one bad file: a pipe that fails, one that goes on, and one that finds no bucket."""
+    """Over one bad file: a pipe that fails, one that goes on, and one that loses its bucket."""
     s3, env = stack.aws("s3"), stack.stack_env()
     s3.create_bucket(Bucket="broken")
+    s3.create_bucket(Bucket="absent")
     s3.put_object(Bucket="broken", Key="1.json", Body="no JSON")
-    pipes = {"once": ("broken",), "going": ("broken", "--continuous"), "lost": ("absent",)}
+    pipes = {
+        "once": ("broken",),
+        "going": ("broken", "--continuous"),
+        "lost": ("absent", "--continuous"),
+    }
     secret = {"BYOC_PIPE_SECRET_ACCESS_KEY": env["AWS_SECRET_ACCESS_KEY"]}
     for name, (bucket, *more) in pipes.items():
         words = f"byoc pipe create bucket {name} --service primary --table piped --column id:UInt8"
         source = f"--url {env['AWS_ENDPOINT_URL']}/{bucket}/* --no-wait --access-key-id"
         arguments = (*words.split(), *source.split(), env["AWS_ACCESS_KEY_ID"], *more)
         stack.run(*arguments, env=env | secret).ok()
+    s3.delete_bucket(Bucket="absent")
     try:
         yield
     finally:

@@ -100,12 +100,13 @@ def postgres(
     }
     credentials = creation.credentials_for(source, {"username": username})
     pipes, minutes = pipes_of(stack, namespace), timeout if wait else None
-    statements = pipes.postgres_tables(NewPipe(name=name, spec=spec, credentials=credentials))
     if not dry_run:
         creation.create_pipe(
             pipes, name, spec, credentials, timeout_minutes=minutes, as_json=as_json
         )
-    elif as_json:
+        return
+    statements = pipes.postgres_tables(NewPipe(name=name, spec=spec, credentials=credentials))
+    if as_json:
         print_json(statements)
     else:
         print_line("\n".join(f"{each};" for each in statements))

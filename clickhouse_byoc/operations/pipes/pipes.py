@@ -6,7 +6,7 @@ import base64
 import secrets
 from collections.abc import Callable, Mapping
 from contextlib import suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import timedelta
 
 from clickhouse_byoc.contract.documents import Document, ReadOnlyDocument
@@ -26,11 +26,8 @@ from clickhouse_byoc.operations.pipes.discovery import (
     discover,
     open_replica,
 )
-from clickhouse_byoc.operations.pipes.postgres import (
-    TableComparison,
-    check_database,
-    compare_tables,
-)
+from clickhouse_byoc.operations.pipes.postgres import TableComparison, compare_tables
+from clickhouse_byoc.operations.pipes.preflight import check_pipe
 from clickhouse_byoc.operations.pipes.rejected import Retried, retry_messages
 from clickhouse_byoc.operations.pipes.rules import check_change, check_new, check_source, check_urls
 from clickhouse_byoc.operations.services.changes import apply_patch, object_document
@@ -72,7 +69,8 @@ class Pipes:
         return self.cluster.list(PIPE, self.namespace)
 
     def create(self, new: NewPipe) -> Document:
-        """Does not wait. The pipe is deleted with its service, and its Secret with the pipe."""
+        """Refuses a pipe that cannot work, which wakes a sleeping service. Does not wait for the
+        pipe. It is deleted with its service, and its Secret with the pipe."""
         service = existing_object(self.cluster, SERVICE, new.spec["service"], self.namespace)
         spec: Document = {} if "postgres" in new.spec["source"] else {"strict": True}
         spec |= new.spec | ({"credentialsSecret": secret_name(new.name)} if new.credentials else {})
@@ -84,7 +82,9 @@ class Pipes:
         if not complete:
             spec = with_columns(spec, self.columns_for(draft, new.credentials))
         document = object_document("Pipe", new.name, self.namespace, spec)
-        check_change(None, pipe_from(document))
+        check_change(None, pipe := replace(pipe_from(document), uid=draft.uid))
+        with open_replica(self.cluster, pipe, new.credentials) as replica:
+            check_pipe(replica, pipe)
         document["metadata"]["ownerReferences"] = [owner(service)]
         made = self.cluster.create(PIPE, document)
         try:
@@ -107,7 +107,7 @@ class Pipes:
         check_new(draft, existing_object(self.cluster, SERVICE, draft.service, self.namespace))
         check_source(self.cluster, draft.source, new.credentials)
         with open_replica(self.cluster, draft, new.credentials) as replica:
-            return check_database(replica, draft)
+            return check_pipe(replica, draft)
 
     def columns_for(self, draft: Pipe, credentials: Mapping[str, str]) -> list[Document]:
         with open_replica(self.cluster, draft, credentials) as replica:

@@ -13,7 +13,6 @@ from clickhouse_byoc.operations.pipes.discovery import Replica, add_collection
 from clickhouse_byoc.warehouses.pipes.postgres import catalog, comparison, plan, survey, tables
 from clickhouse_byoc.warehouses.pipes.postgres.load import publication_of, source_of
 from clickhouse_byoc.warehouses.pipes.tables import Names
-from clickhouse_byoc.warehouses.server.statements import literal
 
 ROUNDS, PAUSE_S = 3, 10
 
@@ -59,9 +58,6 @@ def compare_table(replica: Replica, target: str, query: str) -> TableComparison:
 def check_database(replica: Replica, draft: Pipe) -> list[str]:
     """Reports all problems at once. Returns the statements that would create the tables."""
     source, names = source_of(draft), tables.Objects(draft)
-    place = draft.destination.database
-    if not replica.rows(f"SELECT 1 FROM system.databases WHERE name = {literal(place)}"):  # noqa: S608
-        raise InvalidRequestError(f"ClickHouse has no database {place}.", "Create it first.")
     query = catalog.catalog_query(Names(draft).collection(), source, publication_of(draft))
     try:
         with ExitStack() as afterwards:

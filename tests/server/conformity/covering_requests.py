@@ -19,6 +19,7 @@ from schemathesis.specs.openapi.checks import (
 )
 
 from clickhouse_byoc.operations.cluster import Cluster
+from tests.fake_pipe_check import fake_pipe_check
 from tests.server.conformity.document import built, key_of, strict_document
 from tests.server.conformity.resources import Resources, accounts_without_a_cloud
 from tests.server.conftest import opened
@@ -45,7 +46,7 @@ def resources(
     tmp_path_factory: pytest.TempPathFactory, empty_database: Path, kube_client: Client
 ) -> Iterator[Resources]:
     folder = tmp_path_factory.mktemp("conformity")
-    with accounts_without_a_cloud():
+    with accounts_without_a_cloud(), fake_pipe_check():
         for api in opened(folder, empty_database, lambda _: Cluster(kube_client)):
             made = Resources(api)
             yield made

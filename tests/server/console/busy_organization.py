@@ -27,6 +27,7 @@ from clickhouse_byoc.server.api.services import queries
 from clickhouse_byoc.server.database.tables.infrastructure import RunState
 from clickhouse_byoc.server.database.tables.usage import DailyCost
 from tests.cli.play import Play
+from tests.fake_pipe_check import fake_pipe_check
 from tests.server.access_requests import NEW as ACCESS_REQUEST
 from tests.server.access_requests import people_roles
 from tests.server.conftest import PASSWORD, Api
@@ -199,7 +200,8 @@ def add_data(api: Api, play: Play, service: Document) -> dict[str, str]:
     warehouse = play.read(service["objectName"])["spec"]["warehouse"]
     report = {"measuredAt": now, "storedBytes": 310 << 30}
     play.report(WAREHOUSE, warehouse, {"collector": {"report": report}, **VERSION})
-    result(api.client.post(f"{path}/clickpipes", json=BUCKET))
+    with fake_pipe_check():
+        result(api.client.post(f"{path}/clickpipes", json=BUCKET))
     [pipe] = Cluster(play.client).list(PIPE, NAMESPACE)
     play.report(PIPE, pipe["metadata"]["name"], EVERYTHING | {"observedGeneration": 1})
     backup = result(api.client.post(f"{path}/backups"))

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import base64
 from collections.abc import Iterator
-from contextlib import nullcontext
 from dataclasses import dataclass
 from ipaddress import IPv4Network
 from typing import Any
@@ -20,6 +19,7 @@ from clickhouse_byoc.operations.cluster import PIPE, SECRET, Cluster
 from clickhouse_byoc.operations.pipes.discovery import Discovery
 from clickhouse_byoc.operations.pipes.pipes import Pipes
 from tests.deployment_facts import deployment_facts
+from tests.fake_pipe_check import MODULE, fake_pipe_check
 from tests.server.conftest import Api
 from tests.server.identity.holders import result
 from tests.server.services_client import NEW
@@ -69,13 +69,11 @@ def site(cluster_api: Api, kube_client: Client) -> Iterator[Site]:
     cluster = Cluster(kube_client)
     cluster_api.add_infrastructure()
     made = result(cluster_api.client.post(f"{cluster_api.organization}/services", json=NEW))
-    with deployment_facts(cluster, {FACT: destinations_fact([SOURCES])}):
+    with deployment_facts(cluster, {FACT: destinations_fact([SOURCES])}), fake_pipe_check():
         yield Site(api=cluster_api, cluster=cluster, service_id=made["service"]["id"])
 
 
 @pytest.fixture
 def fake_discovery(monkeypatch: pytest.MonkeyPatch) -> None:
     """No service runs here."""
-    module = "clickhouse_byoc.operations.pipes.pipes"
-    monkeypatch.setattr(f"{module}.open_replica", lambda *_: nullcontext())
-    monkeypatch.setattr(f"{module}.discover", lambda *_: FOUND)
+    monkeypatch.setattr(f"{MODULE}.discover", lambda *_: FOUND)

@@ -9,6 +9,7 @@ import pytest
 
 from clickhouse_byoc.operations.pipes.pipes import Pipes
 from tests.deployment_facts import deployment_facts
+from tests.fake_pipe_check import ABSENT
 from tests.infra.config.documents import changed, without
 from tests.server.identity.holders import new_key, result
 from tests.server.pipes.bodies import BROKERS, BUCKET, FILES, KAFKA, LOGIN, TABLE
@@ -144,6 +145,13 @@ def test_put_replaces_all_settings(site: Site) -> None:
         "kafka_read_committed": False
     }
     assert site.pipes()[0].settings == (("kafka_read_committed", False),)
+
+
+def test_a_pipe_that_cannot_work_is_not_stored(site: Site) -> None:
+    for body in (BUCKET, KAFKA, POSTGRES):
+        mistyped = changed("destination.database", ABSENT, body)
+        assert "no database absent" in site.call("POST", body=mistyped, status=400)
+    assert site.pipes() == []
 
 
 def test_a_role_is_refused_where_servers_cannot_assume_one(site: Site) -> None:

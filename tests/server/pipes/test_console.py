@@ -9,6 +9,7 @@ from clickhouse_byoc.cli.pipes.tables import print_pipe
 from clickhouse_byoc.contract.pipes.model import Column
 from clickhouse_byoc.operations.pipes.rejected import Retried
 from clickhouse_byoc.server.database.tables.infrastructure import Infrastructure
+from tests.fake_pipe_check import ABSENT
 from tests.server.console.conftest import signed_in
 from tests.server.pipes.bodies import BUCKET, EVERYTHING, KAFKA
 from tests.server.pipes.conftest import Site
@@ -65,6 +66,16 @@ def test_a_refused_source_keeps_the_form_and_names_the_key(site: Site) -> None:
     typed = {"brokers": "198.51.100.1:9092", "topics": "orders", "user": "u", "secret": "hunter2"}
     assert "byoc:destinations" in browser.press("Preview columns", **typed).text
     assert "198.51.100.1:9092" in browser.page.form_with("Create pipe")[0].values["brokers"]
+
+
+def test_a_mistyped_database_can_be_corrected_in_the_form(site: Site, fake_discovery: None) -> None:
+    browser = signed_in(site.api)
+    browser.open(f"/services/{site.service_id}/pipes/new")
+    browser.press("Preview columns", **FILES, secret="hunter2")
+    assert "no database" in browser.press("Create pipe", database=ABSENT, secret="hunter2").text
+    assert site.pipes() == []
+    browser.press("Create pipe", database="default", secret="hunter2")
+    assert [each.destination.table for each in site.pipes()] == ["events"]
 
 
 def test_a_database_pipe_takes_tables_and_a_password_as_typed(site: Site) -> None:

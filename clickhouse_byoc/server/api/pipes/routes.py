@@ -72,9 +72,7 @@ def create(access: Managing, body: NewPipeBody) -> Response:
     name = object_name(body.name, {each["metadata"]["name"] for each in all_pipes(access)})
     new = NewPipe(name=name, spec=spec, credentials=credentials)
     with in_api_words():
-        if body.source.validate_samples and body.source.postgres:
-            operations.postgres_tables(new)
-        elif body.source.validate_samples:
+        if body.source.validate_samples and not body.source.postgres:
             operations.discover(service, object_source(values_of(body.source)), credentials)
         made = operations.create(new)
     record(access, "clickpipe_create", made)
