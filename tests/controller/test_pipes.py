@@ -6,7 +6,9 @@ from dataclasses import dataclass, field, replace
 import pytest
 
 from clickhouse_byoc.common.cluster_error import ClusterError
+from clickhouse_byoc.contract.pipes.objects import pipe_from
 from clickhouse_byoc.contract.pipes.sources import SourceKind
+from clickhouse_byoc.contract.pipes.status import STRICT_NOTE
 from clickhouse_byoc.controller.cluster import Key
 from clickhouse_byoc.controller.kubernetes.change_mapper import ChangeMapper, WorkKind
 from clickhouse_byoc.controller.kubernetes.client import PIPE
@@ -144,3 +146,21 @@ def test_a_new_phase_starts_a_pass_over_the_service_and_new_figures_do_not():
     assert kinds({"phase": "Running"}) == {WorkKind.PIPE, WorkKind.SERVICE}
     assert kinds({"phase": "Running", "lagMessages": 5}) == set()
     assert WorkKind.SERVICE in kinds({"phase": "Failed"})
+
+
+def test_a_manifest_is_strict_unless_an_earlier_release_has_run_it(stage: Stage):
+    def is_strict() -> bool:
+        assert run(stage)["phase"] == "Running"
+        return pipe_from(stage.kube.present(PIPE, "clickhouse", "events")).strict
+
+    stage.kube.person_makes("Pipe", "events", SPEC)
+    assert is_strict()
+    stage.kube.person_edits("Pipe", "events", {"strict": False})
+    assert not is_strict()
+    stage.kube.person_edits("Pipe", "events", {"strict": None})
+    assert is_strict()
+
+    stage.kube.patch_status(PIPE, "clickhouse", "events", {"notes": {STRICT_NOTE: None}})
+    assert not is_strict()
+    stage.kube.person_edits("Pipe", "events", {"restartToken": "again"})
+    assert not is_strict()

@@ -7,8 +7,8 @@ import pytest
 from clickhouse_byoc.contract.pipes.model import Column, Destination, Pipe, TableDefinition
 from clickhouse_byoc.errors import InvalidRequestError
 from clickhouse_byoc.operations.pipes.rules import check_change
+from clickhouse_byoc.warehouses.pipes.connection import registry_query_settings
 from clickhouse_byoc.warehouses.pipes.decision import find_obstacle
-from clickhouse_byoc.warehouses.pipes.new_fields import schema_query
 from clickhouse_byoc.warehouses.pipes.sql_fields import invalid_fields
 from tests.warehouses.pipe_samples import NEW
 from tests.warehouses.samples import LAKE, MAIN
@@ -64,4 +64,4 @@ def test_other_sql_is_refused_and_never_starts_but_its_pipe_can_be_stopped(field
 
 def test_the_settings_of_a_query_with_a_registry_are_not_logged() -> None:
     source = replace(NEW.source, registry_url="https://registry.example")
-    assert "log_query_settings = 0" in schema_query(source, {}, "00")
+    assert registry_query_settings(source, {})["log_query_settings"] == 0

@@ -196,7 +196,8 @@ class PipeSpec:
         bool,
         Field(
             "Also reject a record with NULL for a column that cannot hold it or with digits that"
-            " would be cut, and a file that lacks a column."
+            " would be cut, and a file that lacks a column. Without a value, a pipe is strict"
+            " unless an earlier release has run it."
         ),
     ] = False
     format_options: Annotated[

@@ -13,11 +13,9 @@ from clickhouse_byoc.contract.unreadable import parser
 
 @parser
 def pipe_from(document: ReadOnlyDocument) -> Pipe:
-    return Pipe(
-        **metadata_fields(document),
-        **read_fields(PipeSpec, document["spec"]),
-        status=read(PipeStatus, document.get("status")),
-    )
+    status = read(PipeStatus, document.get("status"))
+    spec = {"strict": status.is_strict_by_default, **document["spec"]}
+    return Pipe(**metadata_fields(document), **read_fields(PipeSpec, spec), status=status)
 
 
 def service_name_of(document: ReadOnlyDocument) -> str:

@@ -17,6 +17,8 @@ IGNORED_NOTE = "fieldsWithoutColumn"
 """This note lists the fields without a column, in loaded files or in samples of messages."""
 IGNORED_FILES_NOTE = "filesWithFieldsWithoutColumn"
 """This note has a file for each of those fields, as a JSON object."""
+STRICT_NOTE = "strictByDefault"
+"""Pipes of earlier releases lack this note, and are lenient unless their spec says otherwise."""
 UNCHECKED_NOTE = "filesNotChecked"
 """This note has the number of loaded files whose field names have not been read yet."""
 
@@ -129,6 +131,11 @@ class PipeStatus:
     notes: Annotated[
         Mapping[str, str], Field("What the controller has to remember about the source.")
     ] = field(default_factory=dict, hash=False)
+
+    @property
+    def is_strict_by_default(self) -> bool:
+        """A default in the schema would also change stored pipes, so the first status notes it."""
+        return not self.observed_generation or STRICT_NOTE in self.notes
 
 
 def status_patch(before: PipeStatus, after: PipeStatus) -> Document:

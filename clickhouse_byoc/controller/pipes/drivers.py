@@ -15,7 +15,6 @@ from clickhouse_byoc.controller.keeper_recovery.keeper_client import KeeperSessi
 from clickhouse_byoc.controller.kubernetes.client import KubeClient
 from clickhouse_byoc.controller.pipes.bucket import BucketDriver
 from clickhouse_byoc.controller.pipes.kafka import KafkaDriver
-from clickhouse_byoc.controller.pipes.listener import Listener
 from clickhouse_byoc.controller.pipes.postgres import CATALOG_TIMEOUT, PostgresDriver
 from clickhouse_byoc.controller.pipes.source import SourceDriver
 from clickhouse_byoc.controller.reconcile.keeper.definitions_copy import serving_address
@@ -28,9 +27,7 @@ def source_drivers(kube: KubeClient, cluster: Cluster) -> Mapping[SourceKind, So
     sql, keeper = HttpSql(), partial(open_keeper, cluster)
     return {
         SourceKind.BUCKET: BucketDriver(sql=sql, slow_sql=SLOW_SQL, keeper=keeper),
-        SourceKind.KAFKA: KafkaDriver(
-            sql=sql, resolve=find_addresses, listener=Listener(sql=SLOW_SQL)
-        ),
+        SourceKind.KAFKA: KafkaDriver(sql=sql, resolve=find_addresses),
         SourceKind.POSTGRES: PostgresDriver(sql=HttpSql(query_timeout=CATALOG_TIMEOUT), kube=kube),
     }
 

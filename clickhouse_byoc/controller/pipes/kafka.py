@@ -3,19 +3,17 @@
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
-from operator import attrgetter
 
 from clickhouse_byoc.contract.destinations import DestinationError, Resolver, check_advertised
 from clickhouse_byoc.contract.pipes.sources import KafkaSource
-from clickhouse_byoc.contract.pipes.status import IGNORED_NOTE, Figures, PipePhase
+from clickhouse_byoc.contract.pipes.status import Figures
 from clickhouse_byoc.controller.clickhouse.sql_client import Sql
 from clickhouse_byoc.controller.cluster import Peer
-from clickhouse_byoc.controller.pipes.listener import Listener
 from clickhouse_byoc.controller.pipes.queue_tables import QueueTables
 from clickhouse_byoc.controller.pipes.recent import Recent
 from clickhouse_byoc.controller.pipes.schema_audit import SchemaAudit
 from clickhouse_byoc.controller.pipes.source import Site
-from clickhouse_byoc.warehouses.pipes import kafka, message_schemas, new_fields, tables
+from clickhouse_byoc.warehouses.pipes import kafka, message_schemas, tables
 from clickhouse_byoc.warehouses.pipes.connection import kafka_connection
 from clickhouse_byoc.warehouses.pipes.decision import FIGURES_INTERVAL
 from clickhouse_byoc.warehouses.pipes.failures import find_failure
@@ -26,7 +24,6 @@ from clickhouse_byoc.warehouses.pipes.reading import Problem, Reading
 class KafkaDriver:
     sql: Sql
     resolve: Resolver
-    listener: Listener
     written: Recent[Figures] = field(default_factory=Recent)
     gaps: Recent[list[str]] = field(default_factory=Recent)
     audit: SchemaAudit = field(default_factory=SchemaAudit)
@@ -35,27 +32,17 @@ class KafkaDriver:
         queues, pipe = QueueTables(sql=self.sql, site=site), site.pipe
         readers, audit = queues.readers, self.audit.check(queues)
         if not readers:
-            return Reading(
-                halted=queues.halted,
-                failure=audit.failure,
-                notes={} if pipe.is_current else {IGNORED_NOTE: ""},
-            )
+            return Reading(halted=queues.halted, failure=audit.failure)
         query = kafka.consumers_query(pipe)
         consumers = [kafka.consumer_from(row) for r in readers for row in queues.rows(r, query)]
         measure = partial(written_figures, queues, readers)
         written = self.written.of(pipe.uid, queues.digest, site.now, FIGURES_INTERVAL, measure)
         search = partial(logged_gaps, queues, readers)
         gaps = self.gaps.of(pipe.uid, queues.digest, site.now, FIGURES_INTERVAL, search)
-        notes = kafka.gap_note(pipe, gaps)
+        notes = {**kafka.gap_note(pipe, gaps), **kafka.long_note(pipe, consumers), **audit.notes}
         assert isinstance(pipe.source, KafkaSource)
         is_settled = pipe.source.from_beginning or kafka.START_NOTE in pipe.status.notes
         has_joined = is_settled and any(each.partitions for each in consumers)
-        # Listening takes a moment, for which a stop or the report of a fault must not wait.
-        is_calm = not (pipe.deleting or pipe.stop_wanted or kafka.errors_of(consumers))
-        if message_schemas.is_recorded(pipe):
-            notes |= audit.notes
-        elif has_joined and is_calm and pipe.status.phase is not PipePhase.PROVISIONING:
-            notes |= self.listener.note(queues, min(readers, key=attrgetter("rid")))
         return Reading(
             in_place=queues.are_in_place(queues.mark_for(queues.read_layout())),
             starting=None if has_joined else kafka.JOINING,
@@ -89,23 +76,22 @@ class KafkaDriver:
             queues.clear(peer)
         shared = tables.managed_tables(pipe)
         shared[pipe.destination.error_table] = tables.create_error_table(pipe)
-        listening = [new_fields.create_listener(pipe, queues.digest)]
-        if message_schemas.is_recorded(pipe):
-            shared[message_schemas.table_of(pipe)] = message_schemas.create_table(pipe)
-            listening.append(message_schemas.create_view(pipe, pipe.source))
+        shared[message_schemas.table_of(pipe)] = message_schemas.create_table(pipe)
         # A replica that has the collection of the queue then also has this earlier one.
         queues.add_collection(
-            new_fields.listener_collection(pipe, queues.digest),
-            new_fields.listener_connection(pipe, pipe.source, site.credentials),
+            message_schemas.listener_collection(pipe, queues.digest),
+            message_schemas.listener_connection(pipe, pipe.source, site.credentials),
         )
         queues.prepare(kafka_connection(pipe, pipe.source, site.credentials), shared)
         keep = queues.names.collection(queues.digest)
         queues.drop_collections(queues.answering_replica(), keep=keep)
         layout, starts = queues.read_layout(), kafka.noted_starts(pipe)
         statements = tables.kafka_tables(layout, queues.digest, queues.mark_for(layout), starts)
+        if message_schemas.is_recorded(pipe):
+            statements = [*message_schemas.listener_tables(layout, queues.digest), *statements]
         for peer in others:
             if peer in site.serving:
-                queues.create(peer, [*listening, *statements])
+                queues.create(peer, statements)
 
     def halt(self, site: Site) -> None:
         QueueTables(sql=self.sql, site=site).halt()
@@ -114,7 +100,6 @@ class KafkaDriver:
         self.written.forget(site.pipe.uid)
         self.gaps.forget(site.pipe.uid)
         self.audit.forget(site.pipe.uid)
-        self.listener.forget(site.pipe.uid)
         return QueueTables(sql=self.sql, site=site).remove_collections()
 
 

@@ -1,4 +1,4 @@
-"""Compares the recorded schemas of Avro messages with the columns of their pipe."""
+"""Compares the recorded schemas and keys of messages with the columns of their pipe."""
 
 import json
 from dataclasses import dataclass, field
@@ -7,11 +7,12 @@ from clickhouse_byoc.contract.pipes.sources import KafkaSource
 from clickhouse_byoc.controller.clickhouse.sql_client import SqlError
 from clickhouse_byoc.controller.pipes.queue_tables import QueueTables
 from clickhouse_byoc.controller.pipes.recent import Recent
-from clickhouse_byoc.warehouses.pipes import file_schemas, kafka, message_schemas, new_fields
+from clickhouse_byoc.warehouses.pipes import file_schemas, kafka, message_schemas
 from clickhouse_byoc.warehouses.pipes.connection import drop_collection
 from clickhouse_byoc.warehouses.pipes.decision import RENEWAL_INTERVAL
-from clickhouse_byoc.warehouses.pipes.failures import summary
+from clickhouse_byoc.warehouses.pipes.failures import decode, summary
 from clickhouse_byoc.warehouses.pipes.file_schemas import Schema
+from clickhouse_byoc.warehouses.pipes.new_fields import ignored_note
 from clickhouse_byoc.warehouses.pipes.reading import Problem, Reading
 from clickhouse_byoc.warehouses.pipes.tables import LISTENER, UNKNOWN_SCHEMA
 from clickhouse_byoc.warehouses.server.statements import identifier
@@ -38,11 +39,13 @@ class SchemaAudit:
                 del known[header]
 
         self.sweeps.of(pipe.uid, queues.digest, queues.site.now, RENEWAL_INTERVAL, forget_empty)
-        unknown, names = listener_trouble(queues), set[str]()
+        unknown, names = listener_trouble(queues), dict[str, str]()
         try:
             rows = queues.rows(queues.answering_replica(), message_schemas.headers_query(pipe))
         except SqlError as error:  # it is reported once the pipe reads, and so has the table
             rows, unknown = [], summary(str(error))
+        if layout.format not in message_schemas.HEADERS:
+            rows, names = [], {decode(row["header"]): "" for row in rows}
         if len(rows) > message_schemas.MAX_SCHEMAS:
             unknown = f"the messages have more than {message_schemas.MAX_SCHEMAS} schemas"
         for row in rows:
@@ -52,16 +55,16 @@ class SchemaAudit:
             except SqlError as error:  # it is reported, and the next pass tries again
                 unknown = f"the schema registry cannot be read: {summary(str(error))}"
             names.update(schema := known.get(row["header"], {}))
-            if fault := next(file_schemas.wrong_conversions(layout, schema), ""):
+            if pipe.strict and (fault := next(file_schemas.wrong_conversions(layout, schema), "")):
                 message = (
                     f"{fault}, first seen in {row['place']}. Rows with wrong values may already be"
                     " in the table. See docs/pipes.md#avro-schemas"
                 )
                 return Reading(failure=Problem(reason="SchemaMismatch", message=message))
-        message = f"Avro types are not checked, so rows with wrong values may be loaded: {unknown}"
+        message = f"new fields and changed Avro types would go unnoticed: {unknown}"
         return Reading(
             trouble=Problem(reason="SchemaNotChecked", message=message) if unknown else None,
-            notes=new_fields.ignored_note(pipe, names),
+            notes={} if unknown else ignored_note(pipe, file_schemas.unmatched(layout, names)[0]),
         )
 
     def forget(self, uid: str) -> None:

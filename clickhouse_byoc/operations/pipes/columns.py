@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Sequence
+from dataclasses import replace
 
 from clickhouse_byoc.contract.pipes.model import Column, Pipe
 from clickhouse_byoc.contract.pipes.sources import BucketSource
@@ -10,19 +11,24 @@ from clickhouse_byoc.errors import InvalidRequestError
 from clickhouse_byoc.sql.mutations import names_in
 from clickhouse_byoc.sql.statement import Statement
 from clickhouse_byoc.warehouses.pipes.fields import BUCKET_FIELDS, BY_POSITION, KAFKA_FIELDS
-from clickhouse_byoc.warehouses.pipes.values import bare_type, can_be_nullable
+from clickhouse_byoc.warehouses.pipes.nested import container_of
+from clickhouse_byoc.warehouses.pipes.values import bare_type, can_be_nullable, is_nullable
 
 ROOMY_TYPES = {"Date": "Date32", "DateTime": "DateTime64(6)"}
 
 
-def roomy_type(inferred: str, *, from_text: bool, is_padded: bool) -> str:
-    """Widens the type: later records may have NULL, an earlier day or fractions of a second."""
-    name = bare_type(inferred)
+def roomy_type(inferred: str, *, from_text: bool, is_element: bool = False) -> str:
+    """Widens the type at any depth: later records may have NULL, an earlier day or fractions of a
+    second."""
+    name, shape = bare_type(inferred), container_of(inferred)
+    if shape.types:
+        types = [roomy_type(each, from_text=from_text, is_element=True) for each in shape.types]
+        types[0] = shape.types[0] if shape.family == "Map" else types[0]
+        own = str(replace(shape, types=tuple(types)))
+        return f"Nullable({own})" if is_element and is_nullable(inferred) else own
     if not can_be_nullable(name):
         return name
-    return (
-        f"Nullable({'String' if is_padded else ROOMY_TYPES.get(name, name) if from_text else name})"
-    )
+    return f"Nullable({ROOMY_TYPES.get(name, name) if from_text else name})"
 
 
 def new_table_columns(draft: Pipe, fields: Sequence[Column]) -> tuple[Column, ...]:

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator, Mapping
-from contextlib import ExitStack, closing, contextmanager
-from dataclasses import dataclass, field
+import re
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import ExitStack, closing, contextmanager, suppress
+from dataclasses import dataclass, field, replace
 from typing import Any
 from urllib.parse import urlencode
 
@@ -16,6 +17,7 @@ from clickhouse_byoc.contract.pipes.sources import BucketSource, KafkaSource
 from clickhouse_byoc.errors import InvalidRequestError
 from clickhouse_byoc.operations.cluster import WAREHOUSE, Cluster
 from clickhouse_byoc.operations.pipes.columns import check_names, new_table_columns, roomy_type
+from clickhouse_byoc.operations.pipes.delimiters import DELIMITERS, SKIP_TITLE, find_delimiter
 from clickhouse_byoc.operations.services.services import Services
 from clickhouse_byoc.operations.sql.reading import connection_errors
 from clickhouse_byoc.operations.sql.target import Target, client_for, operator_target
@@ -24,19 +26,37 @@ from clickhouse_byoc.warehouses.pipes.failures import summary
 from clickhouse_byoc.warehouses.pipes.fields import (
     ALLOW_MISSING,
     BY_POSITION,
-    TABULAR,
     TEXT_FORMATS,
     WITH_HEADER,
     Layout,
     Settings,
     format_settings,
 )
-from clickhouse_byoc.warehouses.pipes.values import bare_type, can_be_nullable, is_nullable
+from clickhouse_byoc.warehouses.pipes.values import can_be_nullable, is_nullable
 
 ATTEMPTS = 3
 """Attempts to read messages. The first may end before the brokers have assigned partitions."""
-NUMBERS = ("Int64", "UInt64", "Float64")
-NAME_THEM = "Check its address and credentials. If only the types are unknown, name the columns."
+MAY_BE_TEXT = re.compile(r"Nullable\((U?Int64|Float64|Date)")
+AS_TEXTS = {
+    "input_format_csv_use_best_effort_in_schema_inference": 0,
+    "input_format_tsv_use_best_effort_in_schema_inference": 0,
+    "input_format_try_infer_datetimes": 0,
+}
+NO_ACCESS = re.compile(
+    r"\((S3_ERROR|AZURE_\w+|\w*(NETWORK|POCO|DNS|SOCKET|AUTHENTICATION|ACCESS)_\w+)\)"
+    rf"|Azure::|Poco::|{tables.REGISTRY_FAULT}"
+)
+CHECK_ACCESS = "Check its address and credentials."
+CHECK_DATA = "Check that the data has this format and is UTF-8, or name the columns."
+CHECK_CSV = (
+    "Check that the file is UTF-8, and that each line has the same delimiter and number of fields."
+    f" Skip a title with {SKIP_TITLE}."
+)
+DELIMITER_OPTION = "format_csv_delimiter"
+
+
+class UnreadableError(InvalidRequestError):
+    """The server could not read the source."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -63,12 +83,13 @@ class Replica:
             content=statement.encode(),
         )
         if not answer.is_success:
-            raise self.refusal(summary(answer.text))
+            remedy = CHECK_ACCESS if NO_ACCESS.search(answer.text) else ""
+            raise self.refusal(summary(answer.text), remedy)
         return [json.loads(line) for line in answer.text.split("\n") if line]
 
-    def refusal(self, why: str) -> InvalidRequestError:
+    def refusal(self, why: str, remedy: str) -> UnreadableError:
         shown = connection.without_credentials(why, self.credentials)
-        return InvalidRequestError(f"The source cannot be read: {shown}", NAME_THEM)
+        return UnreadableError(f"The source cannot be read: {shown}", remedy)
 
 
 @contextmanager
@@ -91,14 +112,18 @@ def destination_columns(replica: Replica, draft: Pipe) -> tuple[Column, ...]:
         return new_table_columns(draft, discover(replica, draft).columns)
     mapped = {column for _, column in draft.field_mappings}
     optional = {row["name"] for row in existing if row["default_expression"]} - mapped
+    columns = [Column(name=row["name"], type=row["type"]) for row in existing]
+
+    def check(found: Discovery) -> None:
+        names = [each.name for each in found.columns]
+        check_names(draft, [c for c in columns if c.name not in optional or c.name in names], names)
+
     try:
-        fields = [each.name for each in discover(replica, draft).columns]
-    except InvalidRequestError:
+        fields = [each.name for each in discover(replica, draft, check).columns]
+    except UnreadableError:
         if optional:
             raise
         fields = []  # the source may still be empty
-    columns = [Column(name=row["name"], type=row["type"]) for row in existing]
-    check_names(draft, [c for c in columns if c.name not in optional or c.name in fields], fields)
     file_format = Layout(pipe=draft).format
     present = {name.lower() for name in (*fields, *mapped)}
 
@@ -115,13 +140,88 @@ def destination_columns(replica: Replica, draft: Pipe) -> tuple[Column, ...]:
     return tuple(filter(is_filled, columns))
 
 
-def discover(replica: Replica, draft: Pipe) -> Discovery:
+def discover(
+    replica: Replica, draft: Pipe, check: Callable[[Discovery], None] = lambda _: None
+) -> Discovery:
+    """If the files cannot be read together, or fail the `check`, the first good one is taken."""
+    draft, refusals, empty = with_delimiter(replica, draft), [], []
+    for part in parts_of(replica, draft):
+        try:
+            check(found := read_sample(replica, part))
+        except InvalidRequestError as error:
+            if error.remedy == CHECK_ACCESS:
+                raise
+            refusals.append(error)
+            continue
+        if any(value is not None for row in found.rows for value in row.values()):
+            return found
+        empty.append(found)
+    if empty:
+        return empty[0]
+    if refusals[0].remedy:
+        raise refusals[0]
+    is_csv = Layout(pipe=draft).format.startswith("CSV")
+    raise UnreadableError(refusals[0].problem, CHECK_CSV if is_csv else CHECK_DATA)
+
+
+def lacks_delimiter(pipe: Pipe) -> bool:
+    is_csv = isinstance(pipe.source, BucketSource) and pipe.source.format.startswith("CSV")
+    return is_csv and DELIMITER_OPTION not in format_settings(pipe)
+
+
+def with_delimiter(replica: Replica, draft: Pipe) -> Pipe:
+    """Adds the delimiter of CSV files to the format options, unless it is a comma."""
+    if not lacks_delimiter(draft):
+        return draft
+    files: dict[str, list[str]] = {}
+    # Reading the sample reports the same error.
+    with suppress(UnreadableError), connected(replica, draft):
+        for row in replica.rows(samples.lines_query(draft), samples.INFERENCE):
+            text = bytes.fromhex(row["hex"]).decode("utf-8-sig", errors="replace")
+            files.setdefault(row["_path"], []).extend(re.split("\r", text.rstrip("\r")))
+    titles = dict(draft.format_options).get("input_format_csv_skip_first_lines", "")
+    found = find_delimiter(
+        lines[int(titles) if titles.isdecimal() else 0 :] for lines in files.values()
+    )
+    if found in ("", ","):
+        return draft
+    return replace(draft, format_options=(*draft.format_options, (DELIMITER_OPTION, found)))
+
+
+def parts_of(replica: Replica, draft: Pipe) -> Iterator[Pipe]:
+    """Yields the pipe, and then one for each of its first files."""
+    yield draft
+    if isinstance(source := draft.source, BucketSource):
+        with connected(replica, draft):
+            paths = [
+                row["_path"] for row in replica.rows(samples.paths_query(draft), samples.INFERENCE)
+            ]
+        if not paths:
+            raise replica.refusal(
+                "no file with content matches its URL.", "Check the URL, or name the columns."
+            )
+        for number, path in enumerate(paths if len(paths) > 1 else ()):
+            one = replace(source, url=samples.url_of(source.url, path))
+            yield replace(draft, source=one, name=f"{draft.name}-{number}")
+
+
+@contextmanager
+def connected(replica: Replica, draft: Pipe) -> Iterator[None]:
+    assert isinstance(draft.source, BucketSource)
+    with ExitStack() as afterwards:
+        values = connection.bucket_connection(
+            draft.source, replica.credentials, replica.external_id
+        )
+        add_collection(replica, draft, values, afterwards)
+        yield
+
+
+def read_sample(replica: Replica, draft: Pipe) -> Discovery:
     source, credentials = draft.source, replica.credentials
     options = {**samples.INFERENCE, **format_settings(draft)}
     with ExitStack() as afterwards:
         if isinstance(source, BucketSource):
-            values = connection.bucket_connection(source, credentials, replica.external_id)
-            add_collection(replica, draft, values, afterwards)
+            afterwards.enter_context(connected(replica, draft))
             functions = [samples.bucket_function(draft)]
         elif isinstance(source, KafkaSource):
             sampled = samples.sampled_source(draft, source)
@@ -133,39 +233,43 @@ def discover(replica: Replica, draft: Pipe) -> Discovery:
         else:
             raise InvalidRequestError("A PostgreSQL pipe takes its columns from the source tables.")
         types: dict[str, str] = {}
+        from_text = source.format in TEXT_FORMATS
         for function in functions:
             for row in replica.rows(f"DESCRIBE TABLE {function}", options):
-                types.setdefault(row["name"], " ".join(row["type"].split()))
-        padded = (
-            padded_numbers(replica, functions[0], types, options)
-            if source.format in TABULAR
-            else ()
-        )
-        from_text = source.format in TEXT_FORMATS
-        columns = tuple(
-            Column(name=name, type=roomy_type(kind, from_text=from_text, is_padded=name in padded))
-            for name, kind in types.items()
-        )
-        if source.format in WITH_HEADER:
+                kind = roomy_type(" ".join(row["type"].split()), from_text=from_text)
+                types.setdefault(row["name"], kind)
+        check_header(source.format, list(types))
+        texts = ambiguous_fields(replica, functions[0], types, options) if from_text else ()
+        types |= {name: "Nullable(String)" for name in texts if name}
+        columns = tuple(Column(name=name, type=kind) for name, kind in types.items())
+        if source.format in (*WITH_HEADER, "JSONEachRow"):
             options["schema_inference_hints"] = tables.structure(columns)
         rows = replica.rows(f"SELECT * FROM {functions[0]} LIMIT {samples.MAX_ROWS}", options)  # noqa: S608
     return Discovery(columns=columns, rows=tuple(rows))
 
 
-def padded_numbers(
+def check_header(file_format: str, names: Sequence[str]) -> None:
+    if file_format in WITH_HEADER and re.search("[\0\ufffd]", "".join(names)):
+        raise InvalidRequestError("The header of the file is not UTF-8.", "Save the file as UTF-8.")
+    others = [words for each, words in DELIMITERS.items() if each in "".join(names[:1])]
+    if file_format == "TabSeparatedWithNames" and len(names) == 1 and others:
+        raise InvalidRequestError(
+            f"The header of the file has {others[0]}, and no tabs.", "Use the format CSVWithNames."
+        )
+
+
+def ambiguous_fields(
     replica: Replica, function: str, types: Mapping[str, str], options: Settings
 ) -> list[str]:
-    numbers = [name for name, kind in types.items() if bare_type(kind) in NUMBERS]
-    if not numbers:
+    """Files with semicolons come from countries in which a point separates thousands."""
+    names = [name for name, kind in types.items() if MAY_BE_TEXT.match(kind)]
+    if not names:
         return []
-    as_texts = {
-        "input_format_csv_use_best_effort_in_schema_inference": 0,
-        "input_format_tsv_use_best_effort_in_schema_inference": 0,
-    }
-    query = samples.padded_numbers_query(function, numbers)
+    may_group = options.get(DELIMITER_OPTION) == ";"
+    query = samples.ambiguous_fields_query(function, names, may_group=may_group)
     try:
-        return list(replica.rows(query, {**options, **as_texts})[0]["names"])
-    except InvalidRequestError:  # a later file differs, which the pipe will report
+        return list(replica.rows(query, {**options, **AS_TEXTS})[0]["names"])
+    except UnreadableError:  # a later file differs, which the pipe will report
         return []
 
 
@@ -188,5 +292,6 @@ def read_messages(
             return [row["hex"] for row in found]
         consumers = [kafka.consumer_from(row) for row in replica.rows(kafka.consumers_query(draft))]
         if trouble := kafka.find_trouble(consumers):
-            raise replica.refusal(trouble.message)
-    raise replica.refusal(f"no message in {', '.join(source.topics)} is valid {source.format}.")
+            raise replica.refusal(trouble.message, CHECK_ACCESS)
+    topics = ", ".join(source.topics)
+    raise replica.refusal(f"no message in {topics} is valid {source.format}.", CHECK_DATA)

@@ -24,7 +24,9 @@ from clickhouse_byoc.operations.pipes.discovery import (
     Discovery,
     destination_columns,
     discover,
+    lacks_delimiter,
     open_replica,
+    with_delimiter,
 )
 from clickhouse_byoc.operations.pipes.postgres import TableComparison, compare_tables
 from clickhouse_byoc.operations.pipes.preflight import check_pipe
@@ -79,6 +81,11 @@ class Pipes:
         draft = pipe_from(self.validated(new.name, trial))
         check_new(draft, service)
         check_source(self.cluster, draft.source, new.credentials)
+        # With one column, a line is one value, whatever it contains.
+        if lacks_delimiter(draft) and not (complete and len(draft.destination.columns) == 1):
+            with open_replica(self.cluster, draft, new.credentials) as replica:
+                draft = with_delimiter(replica, draft)
+            spec |= {"formatOptions": dict(draft.format_options)} if draft.format_options else {}
         if not complete:
             spec = with_columns(spec, self.columns_for(draft, new.credentials))
         document = object_document("Pipe", new.name, self.namespace, spec)

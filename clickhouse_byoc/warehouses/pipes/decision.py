@@ -7,7 +7,13 @@ from enum import StrEnum
 
 from clickhouse_byoc.contract.model import Service, Warehouse
 from clickhouse_byoc.contract.pipes.model import Pipe
-from clickhouse_byoc.contract.pipes.status import MAX_MESSAGE_CHARS, Figures, PipePhase, PipeStatus
+from clickhouse_byoc.contract.pipes.status import (
+    MAX_MESSAGE_CHARS,
+    STRICT_NOTE,
+    Figures,
+    PipePhase,
+    PipeStatus,
+)
 from clickhouse_byoc.warehouses.pipes.reading import Problem, Reading
 from clickhouse_byoc.warehouses.pipes.sql_fields import invalid_fields
 
@@ -115,6 +121,8 @@ def find_obstacle(
 def next_status(pipe: Pipe, decision: PipeDecision, reading: Reading, now: datetime) -> PipeStatus:
     before = pipe.status
     notes = {name: value for name, value in {**before.notes, **reading.notes}.items() if value}
+    if before.is_strict_by_default:
+        notes[STRICT_NOTE] = "true"
     after = replace(
         before,
         phase=decision.phase,

@@ -1,10 +1,12 @@
 """The columns in which a queue reads the fields of a source, and the query that checks them."""
 
 import json
+import re
 from collections import Counter
 from collections.abc import Collection, Iterable, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import cached_property
+from textwrap import shorten
 from typing import Any
 
 from clickhouse_byoc.contract.pipes.model import Column, Pipe
@@ -12,14 +14,16 @@ from clickhouse_byoc.contract.pipes.sources import BucketSource, KafkaSource
 from clickhouse_byoc.sql.mutations import names_in
 from clickhouse_byoc.sql.statement import Statement
 from clickhouse_byoc.warehouses.pipes.failures import LACKING_FIELD, LARGE_NUMBER
+from clickhouse_byoc.warehouses.pipes.nested import NestedReader, container_of
 from clickhouse_byoc.warehouses.pipes.values import (
-    INTEGER,
+    DAY_OR_MONTH,
     Reader,
     bare_type,
     can_be_nullable,
-    integer_reader,
+    is_misread,
     is_nullable,
     text_reader,
+    typed_reader,
 )
 from clickhouse_byoc.warehouses.server.statements import identifier, literal
 
@@ -47,8 +51,6 @@ BY_POSITION = ("CSV", "TabSeparated", "JSONAsObject")
 """Formats whose fields have no names."""
 TABULAR = (*WITH_HEADER, "CSV", "TabSeparated")
 TEXT_FORMATS = (*TABULAR, "JSONEachRow")
-WIDE_NUMBERS = {"Parquet": "Decimal(38, 3)", "Avro": "Int64", "AvroConfluent": "Int64"}
-"""The types in which integers are read from the other formats."""
 FORMAT_DEFAULTS: Settings = {
     "input_format_csv_skip_trailing_empty_lines": 1,
     "input_format_csv_allow_cr_end_of_line": 1,
@@ -68,22 +70,37 @@ SPARSE_NOTE = "fieldsThatRecordsOmit"
 """This note has the fields that JSON records may leave out, as a JSON array."""
 LONG_NOTE = "fieldsWithLargeIntegers"
 """This note has the Avro fields whose integers a Float64 would round, as a JSON array."""
-MAX_CHECKED_COLUMNS = 150
-"""The view has to fit into one statement."""
+LARGE_FIELD = "large integer in"
+"""This error holds a batch of messages back. The name of a field follows, in hexadecimal."""
+MAX_TYPE_CHARS = 60
+LAST_SECOND = 253_402_300_799
+"""The Unix time at which the year 9999 ends."""
 NO_VALUE = r"'\0no value'"
 PATH = "concat('/', source._path)"
 """In a queue, the path has no bucket, so it may start with a folder such as day=2026-01-05/."""
-ELEMENT = "_pipe_element"
 PROBLEM = "_pipe_problem"
-"""An alias in the query: why the record is bad, or empty."""
+"""An alias in the query: why the record is bad, or empty. It is slow, so ask IS_BAD first."""
 IS_BAD = "_pipe_is_bad"
 """An alias that tells the same without building a text."""
+CAUSES = {
+    "(Float|Decimal|Int).* cannot hold [-+]?[0-9][0-9. ]*,[0-9.,]+$": (
+        "it has a decimal comma or a thousands separator. Write 1234.5, or use a String column"
+    ),
+    f"DateTime.* cannot hold {DAY_OR_MONTH[1:]}.*": (
+        "its day and month can be swapped. Write 2026-01-31, or use a String column"
+    ),
+}
+"""Explanations by the pattern of a problem."""
+AGGREGATED = re.compile(r"^SimpleAggregateFunction\(\w+, (.*)\)$")
 
 
 def format_settings(pipe: Pipe) -> dict[str, str | int]:
-    delimiter = pipe.source.delimiter if isinstance(pipe.source, BucketSource) else ""
-    own = {"format_csv_delimiter": delimiter} if delimiter else {}
-    return {**FORMAT_DEFAULTS, **own, **dict(pipe.format_options)}
+    settings = {**FORMAT_DEFAULTS, **dict(pipe.format_options)}
+    if isinstance(pipe.source, BucketSource) and pipe.source.delimiter:
+        settings["format_csv_delimiter"] = pipe.source.delimiter
+    if settings.get("format_csv_delimiter") in ("\t", " "):
+        settings["input_format_csv_allow_whitespace_or_tab_as_delimiter"] = 1
+    return settings
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -99,6 +116,8 @@ class Field:
     is_empty: str = ""
     """SQL condition that the field is empty; empty if that cannot be determined."""
     clause: str = ""
+    kept_text: str = ""
+    """What the error table keeps, if the value as it was read would look right there."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -127,12 +146,12 @@ class Layout:
     @cached_property
     def required(self) -> list[str]:
         """The names of the fields that every such file must have."""
+        return [each.name for each in self.read if self.is_required(each.name, each.column)]
+
+    def is_required(self, name: str, column: Column) -> bool:
         optional = {*self.folders, *names_noted(self.pipe, SPARSE_NOTE)}
-        return [
-            each.name
-            for each in self.read
-            if self.requires_fields and each.name not in optional and not self.has_default(each)
-        ]
+        default = self.table.get(column.name, {}).get("default_expression")
+        return self.requires_fields and name not in optional and not default
 
     def has_default(self, each: Field) -> bool:
         return bool(self.table.get(each.column.name, {}).get("default_expression"))
@@ -150,68 +169,70 @@ class Layout:
     def fields(self) -> list[Field]:
         mapped = {column: name for name, column in self.pipe.field_mappings}
         pairs = [(mapped.get(each.name, each.name), each) for each in self.pipe.destination.columns]
-        uses, is_bucket = (
-            Counter(name for name, _ in pairs),
-            isinstance(self.pipe.source, BucketSource),
-        )
-        found = []
-        for number, (name, column) in enumerate(pairs):
-            is_virtual = name in (BUCKET_FIELDS if is_bucket else KAFKA_FIELDS)
-            is_plain = is_virtual or uses[name] > 1 or self.format == "JSONAsObject"
-            is_plain = is_plain or number >= MAX_CHECKED_COLUMNS
-            if not is_plain and (array := self.array_field(name, column)):
-                found.append(array)
-            elif is_plain or not can_be_nullable(column.type):
-                read_as = "" if is_virtual else column.type
-                found.append(Field(name=name, column=column, read_as=read_as, value=raw(name)))
-            else:
-                found.append(self.checked_field(number, name, self.as_stored(column)))
-        return found
+        found = [self.field_for(number, *pair) for number, pair in enumerate(pairs)]
+        # A field that fills several columns is read once, so they have to agree on its type.
+        forms = Counter(name for name, _, _ in {(f.name, f.read_as, f.clause) for f in found})
+        return [f if forms[f.name] == 1 else plain_field(f.name, f.column) for f in found]
 
-    def wide_number(self, name: str) -> str:
+    def field_for(self, number: int, name: str, declared: Column) -> Field:
+        if name in (BUCKET_FIELDS if isinstance(self.pipe.source, BucketSource) else KAFKA_FIELDS):
+            return Field(name=name, column=declared, read_as="", value=raw(name))
+        if self.format == "JSONAsObject":
+            return plain_field(name, declared)
+        column = self.as_stored(declared)
+        if container_of(column.type).types:
+            return self.nested_field(name, column)
+        if can_be_nullable(column.type):
+            return self.checked_field(number, name, column)
+        return plain_field(name, column)
+
+    def typed(self, name: str, kind: str, given: str) -> tuple[str, Reader]:
         """No type takes both an Avro long and a double exactly, and Int64 cuts fractions without
-        an error. So a field of a file is read as Float64 until it has shown a large long."""
-        is_checked = self.pipe.strict and isinstance(self.pipe.source, BucketSource)
-        if is_checked and self.format == "Avro" and name not in names_noted(self.pipe, LONG_NOTE):
-            return "Float64"
-        return WIDE_NUMBERS.get(self.format, "")
+        an error. So a field is read as Float64 until it has shown a large long."""
+        wide, strict = "Int128", self.pipe.strict
+        if self.format.startswith("Avro"):
+            is_small = strict and name not in names_noted(self.pipe, LONG_NOTE)
+            wide = "Float64" if is_small else "Int64"
+        return typed_reader(kind, given, self.format, integers_as=wide, may_cut=not strict)
 
-    def array_field(self, name: str, column: Column) -> Field | None:
-        """Returns None unless the column is an array whose elements can be checked."""
-        if not column.type.startswith("Array("):
-            return None
-        kind, strict = column.type.removeprefix("Array(")[:-1], self.pipe.strict
-        read_as, reader = "String", text_reader(kind, ELEMENT, may_cut=not strict)
-        if self.format != "JSONEachRow":  # their arrays cannot be read as texts
-            read_as = self.wide_number(name) or "Int128"
-            is_integer = INTEGER.fullmatch(bare_type(kind))
-            reader = integer_reader(kind, ELEMENT, read_as) if is_integer else None
-        if reader is None or bare_type(kind) == "String":
-            return None
-        value, is_bad = reader.value, is_misread(ELEMENT, reader)
-        if not is_nullable(kind):
-            value = f"ifNull({value}, defaultValueOfTypeName({literal(kind)}))"
-            is_bad += f" OR {ELEMENT} IS NULL" * strict
-        cannot = literal(f"column {column.name} of type {column.type} cannot hold ")
-        largest = f"arrayMax({ELEMENT} -> abs(ifNull({ELEMENT}, 0)), {raw(name)})"
+    def nested_field(self, name: str, column: Column) -> Field:
+        is_json, strict = self.format == "JSONEachRow", self.pipe.strict
+
+        def leaf(kind: str, given: str) -> tuple[str, Reader]:
+            if not is_json:
+                return self.typed(name, kind, given)
+            reader = text_reader(kind, given, may_cut=not strict)
+            own = bare_type(kind) if can_be_nullable(kind) else ""
+            return ("String", reader) if reader else (own, Reader(given))
+
+        def large(kind: str, given: str) -> tuple[str, Reader]:
+            read_as, _ = leaf(kind, given)
+            condition = is_rounded(kind, read_as, given)
+            return read_as, Reader(given, f"NOT {condition}") if condition else Reader(given)
+
+        checker = NestedReader(leaf=leaf, rejects_null=strict, may_omit_fields=is_json)
+        found = checker.convert(column.type, raw(name))
+        rounded = replace(checker, leaf=large, rejects_null=False).convert(column.type, raw(name))
+        kind = shorten(column.type, MAX_TYPE_CHARS, placeholder=" ...")
+        cannot = literal(f"column {column.name} of type {kind} cannot hold ")
+        problems = {
+            rounded.is_bad: literal(LARGE_NUMBER + name),
+            found.is_bad: f"concat({cannot}, left(toString({raw(name)}), 100))",
+        }
         return Field(
             name=name,
             column=column,
-            read_as=f"Array(Nullable({read_as}))",
-            value=f"CAST(arrayMap({ELEMENT} -> {value}, {raw(name)}), {literal(column.type)})",
-            problems=rounding_problem(name, kind, read_as, largest)
-            | {
-                f"arrayExists({ELEMENT} -> ifNull({is_bad}, 0), {raw(name)})": (
-                    f"concat({cannot}, left(toString({raw(name)}), 100))"
-                )
-            },
+            read_as=found.read_as,
+            value=f"CAST({found.value}, {literal(column.type)})",
+            problems={when: text for when, text in problems.items() if when},
         )
 
     def as_stored(self, column: Column) -> Column:
-        """The table may have got another type since the pipe was created."""
-        stored = self.table.get(column.name, {}).get("type", column.type)
-        is_scalar = text_reader(stored, "") and text_reader(column.type, "")
-        return Column(name=column.name, type=stored) if is_scalar else column
+        """The table may have got another type since the pipe was created. A scalar that the
+        insert converts to another kind of type is read as it was declared."""
+        stored = AGGREGATED.sub(r"\1", self.table.get(column.name, {}).get("type", column.type))
+        is_converted = text_reader(column.type, "") and not text_reader(stored, "")
+        return column if is_converted else Column(name=column.name, type=stored)
 
     def default_of(self, column: Column) -> str:
         """Returns "" if there is no default, or it needs a column that the pipe does not fill."""
@@ -226,10 +247,10 @@ class Layout:
         reader = text_reader(kind, text_alias, may_cut=not strict)
         as_text = reader is not None and self.format in TEXT_FORMATS
         is_optional = not strict or bool(default) or name in self.folders
-        # Beside containers NULL is accepted, and must not be taken for a lacking field.
+        # Beside containers the parser accepts NULL, which must not be taken for a lacking field.
         takes_null = is_nullable(kind) or (self.requires_fields and self.has_containers)
-        wide = self.wide_number(name) if INTEGER.fullmatch(bare_type(kind)) else ""
-        read_as, given, clause = "String" if as_text else wide or bare_type(kind), raw(name), ""
+        wide, _ = self.typed(name, kind, "")
+        read_as, given, clause = "String" if as_text else wide, raw(name), ""
         if as_text and self.format in WITH_HEADER and not is_optional:
             # Only a column that is not Nullable makes the server refuse a file that lacks it.
             given, clause = f"nullIf({given}, {NO_VALUE})", f" DEFAULT {NO_VALUE}"
@@ -249,10 +270,20 @@ class Layout:
             message = f"concat({cannot}, left({text_alias}, 100))"
             problems[is_misread(text_alias, reader)] = message
         if not as_text:
-            typed = integer_reader(kind, given, wide) if wide else Reader(given)
-            problems |= rounding_problem(name, kind, wide, f"abs({given})")
+            _, typed = self.typed(name, kind, given)
+            if rounded := is_rounded(kind, wide, given):
+                problems[rounded] = literal(LARGE_NUMBER + name)
+            if typed != Reader(given):
+                problems[is_misread(given, typed)] = f"concat({cannot}, {given})"
             values.append(typed.value)
-            problems |= {is_misread(given, typed): f"concat({cannot}, {given})"} if wide else {}
+        kept = ""
+        is_message = isinstance(self.pipe.source, KafkaSource)
+        if strict and is_message and not as_text and "DateTime64" in kind:
+            # Avro ticks of a finer unit lie far in the future, and are printed as the last day.
+            is_far = f"abs(toUnixTimestamp64Second({given})) > {LAST_SECOND}"
+            ticks = f"concat('the timestamp ', reinterpretAsInt64({given}))"
+            problems[is_far] = f"concat({cannot}, {ticks}, ', which has a finer unit')"
+            kept = f"if({is_far}, {ticks}, toString({given}))"
         aliases[value_alias], value = f"coalesce({', '.join(values)})", value_alias
         if not is_nullable(kind):
             fallback = f"CAST({default}, {literal(kind)})" if default else ""
@@ -265,6 +296,9 @@ class Layout:
                 and "String" not in kind
             ):
                 problems[f"{text_alias} IS NULL"] = f"concat({cannot}, 'an empty value')"
+        # A required field is in every record, so its NULL is a real one.
+        has_null = takes_null and not is_nullable(kind) and self.is_required(name, column)
+        nulls = {f"{raw(name)} IS NULL": f"concat({cannot}, 'NULL')"} if has_null else {}
         is_empty = f"{given} IS NULL" if as_text else ""
         if as_text and read_as == "String" and not clause:  # the same, without copies of the text
             is_empty = f"empty({raw(name)})"
@@ -276,8 +310,9 @@ class Layout:
             clause=clause,
             value=f"CAST({value}, {literal(kind)})",
             aliases=aliases,
-            problems={} if bare_type(kind) == "String" else problems,
+            problems=({} if bare_type(kind) == "String" else problems) | nulls,
             is_empty=is_empty,
+            kept_text=kept,
         )
 
     @property
@@ -323,14 +358,18 @@ class Layout:
             problems = {nothing: "'a record has no value for any column'", **problems}
         if isinstance(self.pipe.source, BucketSource):  # until the controller has listed the file
             unknown = [f.name for f in self.fields if f.aliases and f.name not in self.folders]
-            folders = ", ".join(literal(f"/{name}=") for name in unknown)
-            has_one = f"multiSearchAny({PATH}, [{folders}])"
+            folders = ", ".join(map(literal, unknown))
+            found = f"hasAny(extractAll({PATH}, '/([^/=]+)='), [{folders}])"
+            has_one = f"position(source._path, '=') > 0 AND {found}"
             problems = {has_one: "'its path has a new field'", **problems} if unknown else problems
         named = {name: text for each in self.fields for name, text in each.aliases.items()}
         named |= {f"_pipe_bad{n}": f"ifNull({when}, 0)" for n, when in enumerate(problems)}
         cases = "".join(f"_pipe_bad{n}, {text}, " for n, text in enumerate(problems.values()))
         named[IS_BAD] = " OR ".join(f"_pipe_bad{n}" for n in range(len(problems))) or "0"
-        named[PROBLEM] = f"if({IS_BAD}, ifNull(multiIf({cases}''), ''), '')" if cases else "''"
+        problem = f"ifNull(multiIf({cases}''), '')"
+        for pattern, cause in CAUSES.items():
+            problem = f"replaceRegexpOne({problem}, '{pattern}', '\\\\0: {cause}')"
+        named[PROBLEM] = problem if cases else "''"
         return ", ".join(f"{text} AS {name}" for name, text in named.items())
 
     @property
@@ -338,10 +377,25 @@ class Layout:
         return [f"{each.value} AS {identifier(each.column.name)}" for each in self.fields]
 
     @property
+    def require_exact_integers(self) -> str:
+        """A message must wait instead of being rejected, because the error table would keep the
+        rounded number."""
+        checks = (
+            f"NOT throwIf(ifNull({when}, 0), '{LARGE_FIELD} {each.name.encode().hex().upper()}')"
+            for each in self.fields
+            for when, text in each.problems.items()
+            if text == literal(LARGE_NUMBER + each.name)
+        )
+        return " AND ".join(checks) or "1"
+
+    @property
     def as_json(self) -> str:
         """The fields that were read. The queue keeps only messages that it cannot parse."""
-        types = ", ".join(f"{identifier(each.name)} {each.read_as}" for each in self.read)
-        row = ", ".join(raw(each.name) for each in self.read)
+        types = ", ".join(
+            f"{identifier(each.name)} {'Nullable(String)' if each.kept_text else each.read_as}"
+            for each in self.read
+        )
+        row = ", ".join(each.kept_text or raw(each.name) for each in self.read)
         return f"toJSONString(CAST(tuple({row}), {literal(f'Tuple({types})')}))"
 
 
@@ -349,18 +403,18 @@ def names_noted(pipe: Pipe, note: str) -> list[str]:
     return list(json.loads(pipe.status.notes.get(note, "[]")))
 
 
-def rounding_problem(name: str, kind: str, read_as: str, magnitude: str) -> dict[str, str]:
-    """The controller answers this problem by reading the field as Int64, if it is a long."""
-    may_round = read_as == "Float64" and bare_type(kind).endswith("64")
-    return {f"{magnitude} >= {2**53}": literal(LARGE_NUMBER + name)} if may_round else {}
+def plain_field(name: str, column: Column) -> Field:
+    return Field(name=name, column=column, read_as=column.type, value=raw(name))
+
+
+def is_rounded(kind: str, read_as: str, given: str) -> str:
+    """The controller answers this condition by reading the field as Int64, if it is a long."""
+    may_round = read_as == "Float64" and bare_type(kind).endswith("Int64")
+    return f"abs({given}) >= {2**53}" if may_round else ""
 
 
 def raw(name: str) -> str:
     return f"source.{identifier(name)}"
-
-
-def is_misread(given: str, reader: Reader) -> str:
-    return f"{given} IS NOT NULL AND ({reader.value} IS NULL OR NOT ifNull({reader.exact}, 0))"
 
 
 def in_path(name: str) -> str:

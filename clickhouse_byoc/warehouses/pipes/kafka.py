@@ -8,13 +8,15 @@ from datetime import datetime
 from typing import Any
 
 from clickhouse_byoc.contract.pipes.model import LOCAL_DATABASE, Pipe
-from clickhouse_byoc.warehouses.pipes.failures import is_insert_error, summary
+from clickhouse_byoc.warehouses.pipes.failures import decode, is_insert_error, summary
+from clickhouse_byoc.warehouses.pipes.fields import LARGE_FIELD, LONG_NOTE, names_noted
 from clickhouse_byoc.warehouses.pipes.reading import Problem
 from clickhouse_byoc.warehouses.pipes.tables import QUEUE, Names
 from clickhouse_byoc.warehouses.server.statements import literal
 
 ERROR_WINDOW_S = 120
 GAP = re.compile(r"(\S+ \[\d+\]): offset reset \(at offset (\d+)")
+LARGE = re.compile(rf"Exception: {LARGE_FIELD} ([0-9A-F]+)")
 FRESH_S = 15
 """An insert that failed this recently has probably not succeeded since."""
 START_NOTE, GAP_NOTE = "startOffsets", "gap"
@@ -30,6 +32,8 @@ class Consumer:
     lag: int | None = None
     errors: tuple[tuple[int, str], ...] = ()
     """Each error with its age in seconds."""
+    large_fields: frozenset[str] = frozenset()
+    """The Avro fields whose large integers have made a batch wait."""
     starts: Mapping[str, int | None] = field(default_factory=dict, hash=False)
     """Start offsets by TOPIC/PARTITION; None for a partition that the consumer does not read."""
 
@@ -59,7 +63,8 @@ def consumer_from(row: Mapping[str, Any]) -> Consumer:
         partitions=len(row["assigned"]),
         connected=any(each["state"] == "UP" for each in statistics.get("brokers", {}).values()),
         lag=sum(lags) if len(lags) == len(row["assigned"]) else None,
-        errors=tuple((age, text) for age, text in row["errors"]),
+        errors=tuple((age, text) for age, text in row["errors"] if not LARGE.search(text)),
+        large_fields=frozenset(decode(n) for _, text in row["errors"] for n in LARGE.findall(text)),
         starts={
             f"{topic}/{number}": max(each["next_offset"] - each["rxmsgs"], 0)
             if each["fetch_state"] == "active" and each["next_offset"] >= 0
@@ -80,6 +85,11 @@ def start_note(consumers: Sequence[Consumer]) -> dict[str, str]:
             return {}
         starts[place] = min(known)
     return {START_NOTE: json.dumps(starts, separators=(",", ":"))} if starts else {}
+
+
+def long_note(pipe: Pipe, consumers: Sequence[Consumer]) -> dict[str, str]:
+    names = set(names_noted(pipe, LONG_NOTE)).union(*(each.large_fields for each in consumers))
+    return {LONG_NOTE: json.dumps(sorted(names))} if names else {}
 
 
 def noted_starts(pipe: Pipe) -> dict[str, int]:

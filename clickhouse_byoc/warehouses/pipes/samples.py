@@ -1,18 +1,22 @@
 """SQL that infers the columns of a source, and reads its first rows."""
 
+import re
 from collections.abc import Sequence
 from dataclasses import replace
+from urllib.parse import quote, unquote, urlsplit
 
 from clickhouse_byoc.contract.pipes.model import Pipe
 from clickhouse_byoc.contract.pipes.sources import KafkaSource
 from clickhouse_byoc.warehouses.pipes.fields import Settings
 from clickhouse_byoc.warehouses.pipes.tables import QUEUE, Names, function_name
+from clickhouse_byoc.warehouses.pipes.values import DAY_OR_MONTH
 from clickhouse_byoc.warehouses.server.statements import identifier, literal
 
 MAX_MESSAGES, MAX_ROWS = 100, 10
 MAX_SAMPLE_BYTES = 100_000
 """The samples have to fit into one statement in hexadecimal."""
-PADDED = "'^[-+]?0[0-9]'"
+MAX_FILES, MAX_LINES, MAX_LINE_BYTES = 10, 200, 50_000
+PADDED, GROUPED = "^[-+]?0[0-9]", "^[-+]?[1-9][0-9]{0,2}[.][0-9]{3}$"
 SAMPLED_ROWS = 25_000
 SAMPLE_WAIT_MS = 5000
 INFERENCE: Settings = {
@@ -26,6 +30,31 @@ INFERENCE: Settings = {
 
 def bucket_function(pipe: Pipe) -> str:
     return f"{function_name(pipe)}({identifier(Names(pipe).collection())})"
+
+
+def paths_query(pipe: Pipe) -> str:
+    arguments = f"{identifier(Names(pipe).collection())}, format = 'One'"
+    return f"SELECT _path FROM {function_name(pipe)}({arguments}) WHERE _size > 0 LIMIT {MAX_FILES}"  # noqa: S608
+
+
+def lines_query(pipe: Pipe) -> str:
+    """Selects the first lines of the first file, and those of the next ones if it is short."""
+    arguments = f"{identifier(Names(pipe).collection())}, format = 'LineAsString'"
+    return (
+        f"SELECT _path, hex(left(line, {MAX_LINE_BYTES})) AS hex"  # noqa: S608 - quoted
+        f" FROM {function_name(pipe)}({arguments}, structure = 'line String')"
+        f" LIMIT {MAX_LINES} SETTINGS max_threads = 1, max_block_size = {MAX_LINES}"
+    )
+
+
+def url_of(pattern: str, path: str) -> str:
+    """Returns the URL of one file of a pattern. Its `path` starts with the bucket, which the URL
+    has in its host or in its own path."""
+    folder = re.split("[*?{]", pattern)[0].rpartition("/")[0] + "/"
+    start, key = unquote(urlsplit(folder).path[1:]), path.partition("/")[2]
+    name = (key if key.startswith(start) else path).removeprefix(start)
+    name = re.sub("[*?{}]", "*", name)
+    return folder + (quote(name, safe="/*=") if folder.startswith("http") else name)
 
 
 def sampled_source(pipe: Pipe, source: KafkaSource) -> KafkaSource:
@@ -69,13 +98,20 @@ def messages_functions(source: KafkaSource, messages: Sequence[str]) -> list[str
     return [f"format({source.format}, unhex('{'0A'.join(chosen)}'))"]
 
 
-def padded_numbers_query(function: str, names: Sequence[str]) -> str:
-    """Selects the fields whose text has a padded number, such as the postal code 01067."""
-    found = (
-        f"if(max(match(toString({identifier(n)}), {PADDED})), {literal(n)}, '')" for n in names
-    )
+def ambiguous_fields_query(function: str, names: Sequence[str], *, may_group: bool) -> str:
+    """Selects the fields that have to stay texts: the postal code 01067, or the date
+    01/02/2026. With `may_group`, so does 1.200, unless another value shows a decimal point."""
+
+    def is_ambiguous(name: str) -> str:
+        text = f"toString({identifier(name)})"
+        has_point = f"position({text}, '.') > 0 AND NOT match({text}, '{GROUPED}')"
+        groups = f" OR max(match({text}, '{GROUPED}')) AND NOT max({has_point})" * may_group
+        is_padded = f"match({text}, '{PADDED}') AND NOT match({text}, '[0-9][-/.:][0-9]+[-/.:]')"
+        return f"max({is_padded} OR match({text}, '{DAY_OR_MONTH}')){groups}"
+
+    found = ", ".join(f"if({is_ambiguous(name)}, {literal(name)}, '')" for name in names)
     sample = f"SELECT * FROM {function} LIMIT {SAMPLED_ROWS}"  # noqa: S608 - quoted
-    return f"SELECT [{', '.join(found)}] AS names FROM ({sample})"  # noqa: S608
+    return f"SELECT [{found}] AS names FROM ({sample})"  # noqa: S608
 
 
 def columns_query(pipe: Pipe) -> str:

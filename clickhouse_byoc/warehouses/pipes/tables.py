@@ -205,11 +205,11 @@ def kafka_tables(layout: Layout, digest: str, mark: str, starts: Mapping[str, in
     extra = [Column(name=f"_pipe_{name}", type=kind) for name, (kind, _) in ERROR_COLUMNS.items()]
     values = {name: f"source.{field}" for name, (_, field) in ERROR_COLUMNS.items()}
     values["error"] = (
-        f"multiIf(source._error != '', source._error, {PROBLEM} != '',"
+        f"multiIf(source._error != '', source._error, {IS_BAD},"
         f" concat('{BAD_VALUE}', {PROBLEM}), '')"
     )
     values["message"] = (
-        f"multiIf(source._error != '', source._raw_message, {PROBLEM} != '', {layout.as_json}, '')"
+        f"multiIf(source._error != '', source._raw_message, {IS_BAD}, {layout.as_json}, '')"
     )
     origin = [f"{value} AS _pipe_{name}" for name, value in values.items()]
     good = [identifier(each.name) for each in columns]
@@ -224,7 +224,8 @@ def kafka_tables(layout: Layout, digest: str, mark: str, starts: Mapping[str, in
         create_view(
             names, FEED, names.full(INBOX), [*layout.values, *origin], QUEUE, layout.aliases
         )
-        + f" WHERE {require_registry()} AND {is_after_start(starts)}",
+        + f" WHERE {require_registry()} AND {is_after_start(starts)}"
+        + f" AND {layout.require_exact_integers}",
     ]
 
 

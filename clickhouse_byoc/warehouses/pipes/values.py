@@ -9,11 +9,20 @@ from dataclasses import dataclass
 from clickhouse_byoc.warehouses.server.statements import literal
 
 INTEGER = re.compile(r"U?Int(8|16|32|64)")
+LONG_INTEGER = re.compile(r"U?Int(128|256)")
 DECIMAL = re.compile(r"Decimal(?:\((\d+), ?|(32|64|128|256)\()(\d+)\)")
 MOMENT = re.compile(r"DateTime(?:64)?(?:\((\d)?(?:, ?)?('[^']+')?\))?")
 DIGITS = {"32": 9, "64": 18, "128": 38, "256": 76}
-CONTAINERS = ("Array", "Map", "Tuple", "Nested", "JSON", "Variant", "Dynamic", "Point", "Object")
-MICROSECONDS = 6
+CONTAINERS = (
+    *("Array", "Map", "Tuple", "Nested", "JSON", "Variant", "Dynamic", "Object"),
+    *("Point", "Ring", "LineString", "Polygon", "Multi", "Geometry"),
+)
+MICROSECONDS, NANOSECONDS = 6, 9
+LITERAL_SCALE, UTC = 30, "'UTC'"
+EXACT_FLOATS = {"Float32": 2**24, "Float64": 2**53}
+"""Each type holds all integers below this one."""
+DAY_OR_MONTH = "^(0?[1-9]|1[0-2])[-/](0?[1-9]|1[0-2])[-/][0-9]"
+"""Matches a date such as 01/02/2026. The server would take the first number for the day."""
 
 
 @dataclass(frozen=True)
@@ -37,7 +46,7 @@ def is_nullable(name: str) -> bool:
 
 
 def can_be_nullable(name: str) -> bool:
-    return not name.startswith(CONTAINERS) and "AggregateFunction(" not in name
+    return not bare_type(name).startswith(CONTAINERS) and "AggregateFunction(" not in name
 
 
 def text_reader(type_name: str, text: str, *, may_cut: bool = False) -> Reader | None:
@@ -52,8 +61,16 @@ def text_reader(type_name: str, text: str, *, may_cut: bool = False) -> Reader |
     if INTEGER.fullmatch(name):
         truth = f"multiIf({text} = 'true', to{name}(1), {text} = 'false', to{name}(0), NULL)"
         return Reader(f"if({cast} IS NULL, {truth}, {cast})")
-    if name in ("Float32", "Float64"):
-        return Reader(cast, f"isFinite({cast}) OR NOT match({text}, '[0-9]')")
+    if LONG_INTEGER.fullmatch(name):
+        return Reader(cast, f"toString({cast}) = {text}")
+    if name in EXACT_FLOATS:
+        is_finite = f"isFinite({cast}) OR NOT match({text}, '[0-9]')"
+        digits = f"toString({cast}), toString(accurateCastOrNull({cast}, 'Int256'))"
+        is_kept = f"NOT match({text}, '^-?[0-9]+$') OR has([{digits}], {text})"
+        is_small = f"abs({cast}) < {EXACT_FLOATS[name]}"
+        return Reader(
+            cast, is_finite if may_cut else f"{is_small} OR (({is_finite}) AND ({is_kept}))"
+        )
     if found := DECIMAL.fullmatch(name):
         scale = int(found[3])
         whole, rest = int(found[1] or DIGITS[found[2]]) - scale, "[0-9]" if may_cut else "0"
@@ -80,14 +97,15 @@ def moment_reader(name: str, text: str, digits: str, zone: str, *, may_cut: bool
         f" parseDateTime64BestEffortOrNull({text}, {MICROSECONDS}{zoned}))"
     )
     seconds = f"accurateCastOrNull(intDiv(toUnixTimestamp64Micro({wide}), 1000000), 'UInt32')"
-    value = f"CAST({wide if 'DateTime64' in name else seconds}, {literal(f'Nullable({name})')})"
+    value = cast_or_null(wide if "DateTime64" in name else seconds, name)
     if precision > MICROSECONDS:
         finer = f"parseDateTime64BestEffortOrNull({text}, {precision}{zoned})"
         value = f"if(toYear({wide}) BETWEEN 1900 AND 2261, {finer}, NULL)"
     has_year = f"position({text}, toString(toYear({wide}))) > 0"
     is_usual = f"toYear({wide}) BETWEEN 1901 AND 2298 AND match({text}, '[1-9][0-9]{{3}}')"
     is_recent = f"startsWith({text}, '20') AND substring({text}, 5, 1) = '-'"  # a cheap check
-    exact = f"({is_recent} OR length({text}) < 8 OR {has_year} OR {is_usual})"
+    is_clear = "1" if may_cut else f"NOT match({text}, '{DAY_OR_MONTH}')"
+    exact = f"({is_recent} OR length({text}) < 8 OR ({has_year} OR {is_usual}) AND {is_clear})"
     if precision > MICROSECONDS:
         return Reader(value, exact)
     if may_cut:
@@ -96,8 +114,53 @@ def moment_reader(name: str, text: str, digits: str, zone: str, *, may_cut: bool
     return Reader(value, f"{exact} AND {value} = {wide} AND NOT ({finer})")
 
 
-def integer_reader(type_name: str, number: str, read_as: str) -> Reader:
-    """Reads an integer from a number of the wider type `read_as`."""
-    whole = number if read_as == "Float64" else f"toInt128({number})"  # it throws for NaN
-    value = f"accurateCastOrNull({whole}, {literal(bare_type(type_name))})"
-    return Reader(value, f"{number} = trunc({number})")
+def typed_reader(
+    type_name: str, given: str, file_format: str, *, integers_as: str, may_cut: bool
+) -> tuple[str, Reader]:
+    """Chooses a wider type for a value that is not read as a text, and converts it back. The
+    type is empty if it cannot be Nullable."""
+    name = bare_type(type_name)
+    is_integer, is_decimal = INTEGER.fullmatch(name), DECIMAL.fullmatch(name)
+    moment, text = MOMENT.fullmatch(name), text_reader(name, given, may_cut=may_cut)
+    is_day = name in ("Date", "Date32")
+    if file_format == "Parquet":
+        if text and (is_integer or is_decimal):  # no number holds all the others
+            return "String", text
+        if moment or is_day:
+            return finer_time_reader(name, given, may_cut=may_cut)
+    elif is_integer:
+        value = f"accurateCastOrNull({given}, '{name}')"
+        return integers_as, Reader(value, f"{given} = {value}")
+    elif not file_format.startswith("Avro"):  # an element of a literal such as [1.5] in CSV
+        if text and (moment or is_day):
+            return "String", text
+        if is_decimal and int(is_decimal[3]) < LITERAL_SCALE and not may_cut:
+            text = text_reader(name, f"toString({given})")
+            return f"Decimal(76, {LITERAL_SCALE})", text or Reader(given)
+    elif moment and "DateTime64" not in name:  # an Avro long would wrap
+        seconds = f"accurateCastOrNull(toUnixTimestamp64Second({given}), 'UInt32')"
+        return f"DateTime64(0, {moment[2] or UTC})", Reader(cast_or_null(seconds, name))
+    return name if can_be_nullable(name) else "", Reader(given)
+
+
+def finer_time_reader(name: str, given: str, *, may_cut: bool) -> tuple[str, Reader]:
+    """Nanoseconds end in the year 2262, so a type that reaches further is read in microseconds."""
+    moment = MOMENT.fullmatch(name)
+    digits = int(moment[1] or 3) if moment and "DateTime64" in name else 0
+    reaches_further = name.startswith(("Date32", "DateTime64")) and digits <= MICROSECONDS
+    fine, unit = (MICROSECONDS, "Micro") if reaches_further else (NANOSECONDS, "Nano")
+    ticks = f"toUnixTimestamp64{unit}({given})"
+    step, value = 10 ** (fine - digits) * (1 if moment else 86_400), given
+    if stored := {"Date": "UInt16", "DateTime": "UInt32"}.get(name.partition("(")[0]):
+        value = f"accurateCastOrNull(intDiv({ticks}, {step}), '{stored}')"
+    exact = "1" if may_cut else f"{ticks} % {step} = 0"
+    zone = (moment and moment[2]) or UTC
+    return f"DateTime64({fine}, {zone})", Reader(cast_or_null(value, name), exact)
+
+
+def cast_or_null(value: str, name: str) -> str:
+    return f"CAST({value}, {literal(f'Nullable({name})')})"
+
+
+def is_misread(given: str, reader: Reader) -> str:
+    return f"{given} IS NOT NULL AND ({reader.value} IS NULL OR NOT ifNull({reader.exact}, 0))"

@@ -87,6 +87,8 @@ RELOADED_FOR_CONTROLLER = {
     "allow_ddl": True,
     # A new replica creates the tables with this profile, and stops at one that it cannot parse.
     **LONG_STATEMENTS,
+    # The view of a pipe checks up to 1,000 columns.
+    "max_expanded_ast_elements": 100_000_000,
 }
 EARLIER_DEFAULTS = {
     # KILL is sent to every replica, and most of them do not run the query.

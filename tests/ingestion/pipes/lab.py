@@ -36,7 +36,6 @@ from clickhouse_byoc.controller.kubernetes.client import PIPE
 from clickhouse_byoc.controller.pipes.bucket import BucketDriver
 from clickhouse_byoc.controller.pipes.drivers import SLOW_SQL
 from clickhouse_byoc.controller.pipes.kafka import KafkaDriver
-from clickhouse_byoc.controller.pipes.listener import Listener
 from clickhouse_byoc.controller.pipes.objects import KubePipes
 from clickhouse_byoc.controller.pipes.tools import PipeTools
 from clickhouse_byoc.controller.reconcile.pipe import reconcile_pipe
@@ -233,9 +232,7 @@ def running_lab(
         facts[FACT] = destinations_fact([LOOPBACK])
         lab.put_secret(LAKE.secret_name, {PASSWORD_KEYS[OPERATOR_USER]: OPERATOR_PASSWORD})
         drivers = {
-            SourceKind.KAFKA: KafkaDriver(
-                sql=sql, resolve=lambda host: None, listener=Listener(sql=SLOW_SQL)
-            ),
+            SourceKind.KAFKA: KafkaDriver(sql=sql, resolve=lambda host: None),
             SourceKind.BUCKET: BucketDriver(
                 sql=sql,
                 slow_sql=SLOW_SQL,

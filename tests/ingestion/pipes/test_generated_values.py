@@ -12,7 +12,7 @@ from decimal import Decimal
 import pytest
 
 from clickhouse_byoc.contract.pipes.objects import pipe_from
-from clickhouse_byoc.warehouses.pipes.fields import PROBLEM, Layout
+from clickhouse_byoc.warehouses.pipes.fields import LONG_NOTE, PROBLEM, Layout
 from clickhouse_byoc.warehouses.server.statements import literal
 from tests.ingestion.pipes.files import written_as
 from tests.ingestion.pipes.lab import Lab
@@ -66,7 +66,8 @@ def read(lab: Lab, file_format: str, kind: str, data: str) -> list[list[str]]:
     source = {"kafka": {"brokers": ["a:1"], "topics": ["t"], "format": file_format}}
     columns = [{"name": "value", "type": f"Nullable({kind})"}]
     spec = {"service": "s", "source": source, "strict": True, "destination": {"columns": columns}}
-    layout = Layout(pipe=pipe_from({"metadata": {"name": "p"}, "spec": spec}))
+    status = {"notes": {LONG_NOTE: '["value"]'}}  # as after its first large integer
+    layout = Layout(pipe=pipe_from({"metadata": {"name": "p"}, "spec": spec, "status": status}))
     structure = literal(f"value {layout.read[0].read_as}")
     query = (
         f"WITH {layout.aliases} SELECT toString({layout.fields[0].value}), {PROBLEM}"

@@ -6,8 +6,10 @@ from base64 import b64encode
 
 import pytest
 
+from clickhouse_byoc.operations.pipes.rejected import retry_messages
 from tests.ingestion.pipes import fake_registry
 from tests.ingestion.pipes.broker import Broker
+from tests.ingestion.pipes.inferred_tables import rows
 from tests.ingestion.pipes.lab import COLUMNS, Lab
 from tests.ingestion.pipes.topics import Topic
 
@@ -38,6 +40,28 @@ def test_one_message_of_another_type_stops_the_pipe(lab: Lab, broker: Broker, na
     assert status.reason == "SchemaMismatch"
     assert "column value" in status.message
     assert "may already be in the table" in status.message
+    if name == "micros":  # the value itself shows a finer unit
+        lab["a"].query("SYSTEM SYNC REPLICA micros_clickpipes_error")
+        with lab.replica({}) as replica:
+            assert retry_messages(replica, lab.pipe(name)).loaded == 0
+        assert lab.counts(name) == (20, 20)
+
+
+def test_a_fraction_for_an_integer_never_reaches_the_table(lab: Lab, broker: Broker) -> None:
+    topic = Topic(name="whole", broker=broker, server=lab["c"])
+    message = "SELECT formatRow('Avro', toInt64({}) AS id, tuple({})::Tuple(n {}) AS value)"
+    topic.send_rows(message.format(LARGE, 20, "Int64"))
+    topic.send_rows(message.format(2, 19.99, "Float64"))
+    columns = [COLUMNS[0], {"name": "value", "type": "Tuple(n Int64)"}]
+    lab.create("whole", topic.source(format="Avro"), destination={"columns": columns})
+    lab.reach("whole", "Running", bad_records=1)
+    lab.await_ids("whole", 1)
+    assert rows(lab, "whole") == [f"{LARGE}|(20)"]
+
+    lab["a"].query("ALTER TABLE whole MODIFY COLUMN value Tuple(n Float64)", alter_sync=2)
+    with lab.replica({}) as replica:
+        assert retry_messages(replica, lab.pipe("whole")).loaded == 1
+    assert rows(lab, "whole") == ["2|(19.99)", f"{LARGE}|(20)"]
 
 
 def test_a_schema_of_the_registry_is_checked_or_reported(lab: Lab, broker: Broker) -> None:
@@ -47,7 +71,8 @@ def test_a_schema_of_the_registry_is_checked_or_reported(lab: Lab, broker: Broke
     with fake_registry.fake_registry() as url:
         registry = {"url": url, "authentication": "PLAIN"}
         source = topic.source(format="AvroConfluent", schemaRegistry=registry)
-        lab.create("priced", source, fake_registry.LOGIN)
+        columns = [{"name": "id", "type": "Decimal(9, 0)"}, COLUMNS[1]]
+        lab.create("priced", source, fake_registry.LOGIN, destination={"columns": columns})
         lab.reach("priced", "Running")
         with lab.lock:  # the servers get the schema, but the controller does not
             topic.send_rows(price.format(19.99))

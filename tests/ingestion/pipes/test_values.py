@@ -9,6 +9,7 @@ import pytest
 
 from clickhouse_byoc.contract.pipes.status import IGNORED_NOTE
 from clickhouse_byoc.operations.pipes.rejected import retry_messages
+from clickhouse_byoc.warehouses.pipes import fields
 from clickhouse_byoc.warehouses.pipes.tables import QUEUE, Names
 from tests.ingestion.pipes import fake_registry
 from tests.ingestion.pipes.broker import PLAINTEXT, Broker
@@ -106,7 +107,7 @@ def test_a_pipe_of_an_earlier_release_keeps_its_position(lab: Lab, monkeypatch) 
         f"CREATE TABLE earlier (id UInt64, text String) ORDER BY id SETTINGS {NO_DEDUPLICATION}"
     )
     with monkeypatch.context() as earlier:
-        earlier.setattr("clickhouse_byoc.warehouses.pipes.fields.MAX_CHECKED_COLUMNS", 0)
+        earlier.setattr(fields.Layout, "field_for", lambda _, __, *own: fields.plain_field(*own))
         lab.create("earlier", folder.source(isContinuous=True), KEYS, settings=HASTY, strict=False)
         lab.reach("earlier", "Running", files_loaded=1)
     queue = Names(lab.pipe("earlier")).local(QUEUE)
