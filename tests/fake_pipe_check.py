@@ -23,5 +23,6 @@ def fake_pipe_check() -> Iterator[None]:
     with (
         patch(f"{MODULE}.open_replica", lambda *_: nullcontext()),
         patch(f"{MODULE}.check_pipe", check_pipe),
+        patch(f"{MODULE}.with_delimiter", lambda _, draft: draft),
     ):
         yield

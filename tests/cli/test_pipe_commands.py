@@ -5,8 +5,10 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 from contextlib import suppress
+from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
+from unittest.mock import patch
 
 import pytest
 
@@ -16,7 +18,7 @@ from clickhouse_byoc.operations.cluster import PIPE, SECRET, SERVICE, Cluster
 from clickhouse_byoc.operations.pipes.pipes import Pipes
 from tests.cli.conftest import Byoc
 from tests.cli.play import Play, play_on
-from tests.fake_pipe_check import ABSENT, fake_pipe_check
+from tests.fake_pipe_check import ABSENT, MODULE, fake_pipe_check
 from tests.kube_api import KubeApi
 
 INTO = ("--service", "piped", "--table", "events", "--column", "id:UInt64", "--no-wait")
@@ -171,3 +173,10 @@ def test_a_postgres_pipe_is_created_only_after_the_check(byoc: Byoc, pipes: Pipe
     for change in ({"database": "other"}, {"skipCertVerification": False}):
         with pytest.raises(InvalidRequestError, match=r"fixed at creation|needs caCertificate"):
             pipes.update("events", {"source": {"postgres": change}})
+
+
+def test_the_delimiter_that_was_found_is_stored(byoc: Byoc, pipes: Pipes):
+    found = (("format_csv_delimiter", "\t"),)
+    with patch(f"{MODULE}.with_delimiter", lambda _, draft: replace(draft, format_options=found)):
+        byoc(*BUCKET, "--format", "CSVWithNames", "--column", "city:String").ok()
+    assert pipes.get("events").format_options == found
