@@ -2,6 +2,8 @@
 
 import codecs
 
+from playwright.sync_api import Route
+
 from clickhouse_byoc.server.console.pages.sql import MAX_FILE_BYTES
 from tests.clickhouse.clients.workspace.workspace import Workspace
 from tests.clickhouse.processes import Server
@@ -124,23 +126,42 @@ def test_a_second_click_loads_nothing(workspace: Workspace, running: Server) -> 
     assert "had 2 rows before, and has 4 now" in workspace.load(), "the same file, on purpose"
 
 
-def test_a_failure_that_leaves_rows_cannot_be_repeated(
-    workspace: Workspace, running: Server
-) -> None:
-    running.query("CREATE TABLE data (n UInt8) ENGINE = Memory")
-    running.query("CREATE TABLE sink (n UInt8) ENGINE = Null")
-    failing = "SELECT throwIf(n + sleep(1) = 2) AS n FROM data"
-    running.query(f"CREATE MATERIALIZED VIEW failing TO sink AS {failing}")
+def load_with_late_error(workspace: Workspace, running: Server) -> str:
+    """The server writes the rows and then reports an error, as it can when a quorum is lost."""
+
+    def fail(route: Route) -> None:
+        assert route.fetch().ok
+        route.fulfill(status=500, json={"error": "Code: 319. DB::Exception: Unknown status"})
+
+    window = "non_replicated_deduplication_window = 10"
+    running.query(f"CREATE TABLE data (n UInt8) ENGINE = MergeTree ORDER BY n SETTINGS {window}")
     workspace.refresh_tables("data")
     workspace.choose(b"n\n1\n2\n")
     workspace.select("Load into", "An existing table")
-    # The rows of this insert stand for those of the load, which a failing view may leave or not.
-    with workspace.page.expect_request(lambda request: "sql=INSERT" in request.url):
-        workspace.page.locator("#import-load").click()
-    running.query("INSERT INTO data VALUES (1)")
-    workspace.button("Show the rows").wait_for()
-    assert "before you repeat the load" in workspace.file_message
+    workspace.page.route(lambda url: "sql=INSERT" in url, fail, times=1)
+    return workspace.load()
+
+
+def test_a_failure_that_leaves_rows_cannot_be_repeated(
+    workspace: Workspace, running: Server
+) -> None:
+    assert "has 2 now. Look at its rows" in load_with_late_error(workspace, running)
     assert workspace.page.locator("#import-load").is_hidden()
+
+
+def test_another_attempt_adds_nothing_if_a_lagging_replica_has_hidden_the_first(
+    workspace: Workspace, running: Server
+) -> None:
+    def count_nothing(route: Route) -> None:
+        if "SELECT count()" in (route.request.post_data or ""):
+            route.fulfill(body="[0]")
+        else:
+            route.fallback()
+
+    workspace.page.route("**/run?*", count_nothing)
+    assert "has 0 now" in load_with_late_error(workspace, running)
+    assert "ClickHouse accepted 2 rows" in workspace.load()
+    assert running.query("SELECT count() FROM data") == "2"
 
 
 def test_edits_survive_another_target_and_other_options(
