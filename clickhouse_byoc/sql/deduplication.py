@@ -13,8 +13,11 @@ from clickhouse_byoc.sql.recognition import CLAUSE, MAX_HEAD_BYTES, is_insert, w
 from clickhouse_byoc.sql.statement import Statement, unquote
 
 TOKEN, SWITCH = "insert_deduplication_token", "insert_deduplicate"
-DEDUPLICATING = {SWITCH: "1", "async_insert_deduplicate": "1"}
+SWITCHES = {SWITCH: "1", "async_insert_deduplicate": "1"}
 """Unlike `deduplicate_insert`, these exist in every release, and yield to a user's `disable`."""
+DEDUPLICATING = {**SWITCHES, "async_insert": "0"}
+"""An asynchronous insert looks its token up in a cache, which can still have it after the first
+attempt has failed with its replica."""
 ON = ("1", "true")
 ASSIGNMENT = rf"(?:{TOKEN}\s*+=(?!\s*+\x27\x27(?!\x27))|{SWITCH}\s*+=\s*+\x27?(?:1|true)\b)"
 ASKING_INSERT = rf"INSERT\b(?:(?!{ASSIGNMENT})(?:,|{CLAUSE}))*+{ASSIGNMENT}"

@@ -78,3 +78,15 @@ def test_only_a_service_that_asks_skips_equal_inserts_and_pipes_always_do(
     found = ElementTree.fromstring(first["data"]["users.xml"])
     assert found.findtext("profiles/default/deduplicate_insert") == for_users
     assert found.findtext("profiles/internal/deduplicate_insert") == "enable"
+
+
+@pytest.mark.parametrize(("own", "expected"), [({}, "0"), ({"async_insert": True}, "1")])
+def test_a_service_that_skips_equal_inserts_writes_them_at_once(own: dict, expected: str) -> None:
+    primary = PRIMARY | {
+        "zoneSafeInserts": True,
+        "settings": {"deduplicate_insert": "enable"} | own,
+    }
+    stage = Stage().warehouse_with(main=primary).run_until_running("main")
+    first, *_ = stage.kube.list("ConfigMap", "clickhouse", {SERVICE_LABEL: "main"})
+    found = ElementTree.fromstring(first["data"]["users.xml"])
+    assert found.findtext("profiles/default/async_insert") == expected

@@ -38,6 +38,7 @@ PAUSE_S = 0.7
 INSERTS_PER_DELETE = 4
 MAX_BATCH = 20
 MAX_ATTEMPTS = 4
+UNTRANSLATED = ", deduplicate_insert = 'enable', async_insert = 0"
 NUMBERS_PER_CLIENT = 1_000_000
 REFUSED_INSERTS = {"202", "252", "285"}
 """Too many queries, too many parts, too few replicas. After other errors, the rows may be there."""
@@ -177,7 +178,7 @@ class Client:
         if action is Action.DELETE:
             own = f"client = '{self.name}' AND n BETWEEN {rows[0]} AND {rows[-1]}"
             return connection.ask(f"DELETE FROM {self.table} WHERE {own}")
-        switch = ", deduplicate_insert = 'enable'" if self.name.startswith("cluster") else ""
+        switch = UNTRANSLATED if self.name.startswith("cluster") else ""
         settings = f" SETTINGS insert_deduplication_token = '{token}'{switch}" if token else ""
         insert = f"INSERT INTO {self.table}{settings} VALUES"
         values = [(self.name, n) for n in rows]

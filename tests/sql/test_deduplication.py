@@ -6,11 +6,12 @@ import pytest
 
 from clickhouse_byoc.sql.deduplication import ASKING_INSERT, DEDUPLICATING, TOKEN, missing_settings
 
-BOTH = set(DEDUPLICATING)
+ALL = set(DEDUPLICATING)
 INSERTS = {
-    f"INSERT INTO t SETTINGS {TOKEN} = 'a' VALUES (1)": BOTH,
-    f"insert into d.t (a, b) settings async_insert=0,{TOKEN}='''' format CSV\n1,2": BOTH,
-    "INSERT INTO t SETTINGS insert_deduplicate = 1 VALUES (1)": {"async_insert_deduplicate"},
+    f"INSERT INTO t SETTINGS {TOKEN} = 'a' VALUES (1)": ALL,
+    f"insert into d.t (a, b) settings async_insert=0,{TOKEN}='''' format CSV\n1,2": ALL
+    - {"async_insert"},
+    "INSERT INTO t SETTINGS insert_deduplicate = 1 VALUES (1)": ALL - {"insert_deduplicate"},
     "INSERT INTO t SETTINGS insert_deduplicate = 0 VALUES (1)": set(),
     "INSERT INTO t SETTINGS async_insert_deduplicate = 1 VALUES (1)": set(),
     f"INSERT INTO t SETTINGS {TOKEN} = '' VALUES (1)": set(),
@@ -33,5 +34,5 @@ def test_a_token_may_end_the_query_of_an_insert():
 
 
 def test_what_the_client_has_set_stays():
-    given = {TOKEN: "a", "insert_deduplicate": "0"}
+    given = {TOKEN: "a", "insert_deduplicate": "0", "async_insert": "1"}
     assert missing_settings(b"INSERT INTO t VALUES", given) == {"async_insert_deduplicate": "1"}

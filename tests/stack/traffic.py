@@ -101,7 +101,7 @@ class Writer(Client):
     def statement(self) -> str:
         rows = ",".join(f"('{self.name}',{self.answered},{n})" for n in range(BATCH))
         token = f"insert_deduplication_token = '{self.name}-{self.answered}'"
-        settings = f"SETTINGS {token}, deduplicate_insert = 'enable'"
+        settings = f"SETTINGS {token}, deduplicate_insert = 'enable', async_insert = 0"
         return f"INSERT INTO {self.table} {settings} VALUES {rows}"
 
     def check(self, answer: str) -> None:

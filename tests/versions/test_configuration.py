@@ -112,7 +112,7 @@ def test_only_an_insert_that_asks_for_it_is_deduplicated(release, store, tmp_pat
     added = ", ".join(f"{name} = {value}" for name, value in DEDUPLICATING.items())
     rows_by_settings = {
         "async_insert = 0": "2",
-        f"async_insert = 0, {TOKEN} = 'a', {added}": "1",
+        f"{TOKEN} = 'a', {added}": "1",
         f"async_insert = 0, {TOKEN} = 'a', deduplicate_insert = 'enable'": "1",
     }
     with started(release, tmp_path, store, IN_BUCKET, MAIN) as engine:

@@ -1,6 +1,7 @@
-"""Gives up an insert whose replica has stopped before another had its rows.
+"""Ends the wait of an insert whose part was lost before another replica had it.
 
-When ClickHouse does this, it can acknowledge a retry that has stored nothing: see decision 0178.
+When ClickHouse gives such an insert up, it can acknowledge a retry that has stored nothing: see
+decision 0178.
 """
 
 from clickhouse_byoc.controller.keeper_recovery.keeper_client import KeeperSession, Znode
@@ -11,8 +12,8 @@ TOKEN_FOLDERS = ("deduplication_hashes", "blocks", "async_blocks")
 
 
 def fail_insert(keeper: KeeperSession, table: str, part: str) -> None:
-    """Marks the part as failed and forgets its tokens, unless a running replica has written or
-    fetched it. `table` is a path in Keeper.
+    """Marks the part as failed and forgets its tokens, unless its rows can still arrive: from a
+    running replica, or inside a merged part of a stopped one. `table` is a path in Keeper.
 
     A replica writes its node `host` when it starts, and an insert compares that node's version
     after its wait. So writing these nodes proves that no replica has returned, and ends each
@@ -25,9 +26,9 @@ def fail_insert(keeper: KeeperSession, table: str, part: str) -> None:
         return
     holders = quorum.data.decode().partition("\nreplicas:\n")[2].split()
     for rid, path in replicas.items():
-        if keeper.get(f"{path}/is_active") and (
-            rid in holders or not uncovered_parts([part], keeper.children(f"{path}/parts"))
-        ):
+        parts = keeper.children(f"{path}/parts")
+        is_merged = not uncovered_parts([part], set(parts) - {part})
+        if is_merged or ((rid in holders or part in parts) and keeper.get(f"{path}/is_active")):
             return
     prefix = f"{part_from(part).partition}_"
     folders = (f"{table}/{name}" for name in TOKEN_FOLDERS)
@@ -42,6 +43,22 @@ def fail_insert(keeper: KeeperSession, table: str, part: str) -> None:
         touch=hosts,
         delete={quorum_path: quorum, **tokens},
     )
+
+
+def confirm_insert(keeper: KeeperSession, table: str, part: str) -> bool:
+    """Acknowledges the insert of a part that has returned, because the servers do not count such
+    copies. Returns False while its quorum needs more of them."""
+    quorum_path = f"{table}/quorum/parallel/{part}"
+    if (quorum := keeper.get(quorum_path)) is None:
+        return True
+    required = int(quorum.data.partition(b"required_number_of_replicas:")[2].split()[0])
+    copies = sum(
+        not uncovered_parts([part], keeper.children(f"{table}/replicas/{rid}/parts"))
+        for rid in keeper.children(f"{table}/replicas")
+    )
+    if copies >= required:
+        keeper.delete_tree(quorum_path)
+    return copies >= required
 
 
 def read_nodes(keeper: KeeperSession, paths: list[str]) -> dict[str, Znode]:

@@ -9,6 +9,7 @@ from datetime import datetime, timedelta
 from clickhouse_byoc.contract.loss import TableLoss
 from clickhouse_byoc.controller.clickhouse.sql_client import RejectedError, Sql, SqlError
 from clickhouse_byoc.controller.cluster import Login
+from clickhouse_byoc.controller.health.failed_inserts import confirm_insert
 from clickhouse_byoc.controller.keeper_recovery.keeper_client import KeeperSession
 from clickhouse_byoc.warehouses.backups.table_restore import pull_log
 from clickhouse_byoc.warehouses.keeper.recovery_statements import drop_detached
@@ -145,6 +146,8 @@ class PartReturn:
                 continue
             if step.attached_as not in detached:
                 self.check(step)
+                if not self.is_confirmed(step):
+                    continue
             elif step.part in lacking:
                 self.announce(step)
                 continue
@@ -168,6 +171,11 @@ class PartReturn:
         """A merge or a mutation may have replaced the part, and a large one may take too long."""
         with suppress(SqlError):  # if it is damaged after all, the watch blocks its table again
             self.run(returning.check_part(*self.name, step.part))
+
+    def is_confirmed(self, step: Return) -> bool:
+        """A part that is damaged after all, or was dropped, has no insert to wait for."""
+        is_back = not uncovered_parts([step.part], self.names(returning.read_parts(*self.name)))
+        return not is_back or confirm_insert(self.keeper, self.report.path, step.part)
 
     def stop_merges(self, uuid: str) -> None:
         """While a copy has its new name, it must neither be merged nor reach another replica."""

@@ -120,6 +120,8 @@ def profiles(
     # A service's `disable` gets our default, with which a token still works.
     if reloaded and chosen.get("deduplicate_insert") != "enable":
         people |= supported_settings(image, RELOADED_KEEP_REPEATS)
+    elif reloaded and quorum:  # see DEDUPLICATING
+        people["async_insert"] = chosen.get("async_insert", False)
     # A refreshable view fills a new table at once, which no other replica has started yet.
     controller |= {name: 0 for name in ("insert_quorum", AWAITS_NEW_TABLES) if name in quorum}
     # Replicated DDL arrives with its sender's settings, and so with the limit of another service.

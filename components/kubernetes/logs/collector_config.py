@@ -15,7 +15,7 @@ from clickhouse_byoc.components.kubernetes.names import WITH_PODS, LogScope, Nam
 from clickhouse_byoc.contract.log_store import ADDRESS, AGENT, TABLE
 from clickhouse_byoc.contract.names import LOG_STORE
 from clickhouse_byoc.contract.ports import TCP_PORT
-from clickhouse_byoc.sql.deduplication import DEDUPLICATING
+from clickhouse_byoc.sql.deduplication import SWITCHES
 
 LOG_FOLDER = "/var/log/pods"
 STATE_FOLDER = "/var/lib/byoc-logs"
@@ -36,7 +36,7 @@ INSERT_SETTINGS = {
     "async_insert_use_adaptive_busy_timeout": "0",
     "async_insert_busy_timeout_max_ms": "1000",
     "log_queries": "0",
-    **DEDUPLICATING,  # a batch is sent again after a timeout
+    **SWITCHES,  # a batch is sent again after a timeout
 }
 """The store's query_log and part_log are on its small volume, and must not grow with the number of
 nodes. So inserts are not logged, and those of one second become one part."""
