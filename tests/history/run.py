@@ -49,6 +49,7 @@ RECOVERY_S = 180
 SETTLE_S = 300
 CATCH_UP_S = 30
 SHOWN_PROBLEMS = 12
+QUEUE = "SELECT * FROM system.replication_queue ORDER BY create_time LIMIT 10 FORMAT JSONEachRow"
 
 
 @contextmanager
@@ -103,6 +104,8 @@ class Run:
         try:
             verdict = check(self.record_history())
             self.note("checked", problems=verdict.problems, status=self.target.status())
+            for pod in self.target.pods() if verdict.problems else ():
+                self.note(f"queue of {rid_of(pod)}: {self.target.connect(pod).ask(QUEUE).text}")
         finally:
             self.save()
         self.change_schema(f"DROP TABLE IF EXISTS {self.table} SYNC")
