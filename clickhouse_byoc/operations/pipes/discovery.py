@@ -41,7 +41,10 @@ AS_TEXTS = {
     "input_format_csv_use_best_effort_in_schema_inference": 0,
     "input_format_tsv_use_best_effort_in_schema_inference": 0,
     "input_format_try_infer_datetimes": 0,
+    "input_format_allow_errors_ratio": 1,
 }
+ANY_WIDTH = {f"input_format_{each}_allow_variable_number_of_columns": 1 for each in ("csv", "tsv")}
+"""Without these, inference fails at the empty lines that may end a file."""
 NO_ACCESS = re.compile(
     r"\((S3_ERROR|AZURE_\w+|\w*(NETWORK|POCO|DNS|SOCKET|AUTHENTICATION|ACCESS)_\w+)\)"
     rf"|Azure::|Poco::|{tables.REGISTRY_FAULT}"
@@ -49,8 +52,8 @@ NO_ACCESS = re.compile(
 CHECK_ACCESS = "Check its address and credentials."
 CHECK_DATA = "Check that the data has this format and is UTF-8, or name the columns."
 CHECK_CSV = (
-    "Check that the file is UTF-8, and that each line has the same delimiter and number of fields."
-    f" Skip a title with {SKIP_TITLE}."
+    "Check that the file is UTF-8, has rows, and has the same number of fields in each line, with"
+    f" the same delimiter. Skip a title with {SKIP_TITLE}."
 )
 DELIMITER_OPTION = "format_csv_delimiter"
 
@@ -234,15 +237,18 @@ def read_sample(replica: Replica, draft: Pipe) -> Discovery:
             raise InvalidRequestError("A PostgreSQL pipe takes its columns from the source tables.")
         types: dict[str, str] = {}
         from_text = source.format in TEXT_FORMATS
+        inference = {**options, **(ANY_WIDTH if source.format in WITH_HEADER else {})}
         for function in functions:
-            for row in replica.rows(f"DESCRIBE TABLE {function}", options):
+            for row in replica.rows(f"DESCRIBE TABLE {function}", inference):
                 kind = roomy_type(" ".join(row["type"].split()), from_text=from_text)
                 types.setdefault(row["name"], kind)
         check_header(source.format, list(types))
-        texts = ambiguous_fields(replica, functions[0], types, options) if from_text else ()
+        texts = ambiguous_fields(replica, functions[0], types, inference) if from_text else ()
         types |= {name: "Nullable(String)" for name in texts if name}
         columns = tuple(Column(name=name, type=kind) for name, kind in types.items())
-        if source.format in (*WITH_HEADER, "JSONEachRow"):
+        if source.format in WITH_HEADER:
+            functions = [samples.bucket_function(draft, tables.structure(columns))]
+        elif source.format == "JSONEachRow":
             options["schema_inference_hints"] = tables.structure(columns)
         rows = replica.rows(f"SELECT * FROM {functions[0]} LIMIT {samples.MAX_ROWS}", options)  # noqa: S608
     return Discovery(columns=columns, rows=tuple(rows))
@@ -267,10 +273,7 @@ def ambiguous_fields(
         return []
     may_group = options.get(DELIMITER_OPTION) == ";"
     query = samples.ambiguous_fields_query(function, names, may_group=may_group)
-    try:
-        return list(replica.rows(query, {**options, **AS_TEXTS})[0]["names"])
-    except UnreadableError:  # a later file differs, which the pipe will report
-        return []
+    return list(replica.rows(query, {**options, **AS_TEXTS})[0]["names"])
 
 
 def add_collection(

@@ -28,8 +28,9 @@ INFERENCE: Settings = {
 }
 
 
-def bucket_function(pipe: Pipe) -> str:
-    return f"{function_name(pipe)}({identifier(Names(pipe).collection())})"
+def bucket_function(pipe: Pipe, structure: str = "") -> str:
+    given = f", structure = {literal(structure)}" if structure else ""
+    return f"{function_name(pipe)}({identifier(Names(pipe).collection())}{given})"
 
 
 def paths_query(pipe: Pipe) -> str:

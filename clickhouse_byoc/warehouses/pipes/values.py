@@ -59,8 +59,9 @@ def text_reader(type_name: str, text: str, *, may_cut: bool = False) -> Reader |
     if name in ("Bool", "UUID", "IPv4", "IPv6"):
         return Reader(cast)
     if INTEGER.fullmatch(name):
-        truth = f"multiIf({text} = 'true', to{name}(1), {text} = 'false', to{name}(0), NULL)"
-        return Reader(f"if({cast} IS NULL, {truth}, {cast})")
+        # Only a text that is no plain integer pays for this: true, false, or 12.0 from pandas.
+        plain = f"transform({text}, ['true', 'false'], ['1', '0'], extract({text}, '^(.+)[.]0+$'))"
+        return Reader(f"if({cast} IS NULL, accurateCastOrNull({plain}, '{name}'), {cast})")
     if LONG_INTEGER.fullmatch(name):
         return Reader(cast, f"toString({cast}) = {text}")
     if name in EXACT_FLOATS:

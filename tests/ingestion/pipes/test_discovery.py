@@ -15,6 +15,7 @@ from tests.ingestion.pipes.lab import Lab
 FILES = {
     "semicolons": ("id;city;n\n1;Paris;10\n", "1|Paris|10"),
     "tabs": ("id\tcity\tn\n1\tLe Mans, FR\t10\n", "1|Le Mans, FR|10"),
+    "blanks": ("id,zip\n1,01067\n\n\n", "1|01067"),
     "german": (
         "\ufeffid;city;sum;n;day\r\n1;Köln;12,50;1.200;01/02/2026\r\n",
         "1|Köln|12,50|1.200|01/02/2026",
@@ -88,8 +89,8 @@ def test_one_bad_file_does_not_block_a_new_pipe(lab: Lab, bad_name: str, bad: st
 
 def test_the_good_files_beside_a_bad_first_one_are_loaded(lab: Lab) -> None:
     folder = Folder(lab=lab, name="beside")
-    folder.put("a.csv", "id;text\n1;x;surplus\n")
-    folder.put("b.csv", "id;text\n2;y\n")
+    folder.put("a.csv", "id;text\n1;1;surplus\n")
+    folder.put("b.csv", "id;text\n2;007\n")
     create_inferred(lab, "beside", folder.source(format="CSVWithNames"), settings=HASTY)
     assert [*errors_in(lab.reach("beside", "Failed", files_failed=1))] == ["a.csv"]
-    assert rows(lab, "beside") == ["2|y"]
+    assert rows(lab, "beside") == ["2|007"]

@@ -80,6 +80,7 @@ def test_a_value_that_does_not_fit_makes_its_record_bad(
 @pytest.mark.parametrize(
     ("kind", "good", "bad", "cause"),
     [
+        ("Int8", "12.00", "12.05", ""),
         ("UInt128", 2**128 - 1, 2**128 + 5, ""),
         ("Float64", 2**60, 2**53 + 1, ""),
         ("Float64", "12.5", "12,50", "decimal comma"),
