@@ -27,8 +27,10 @@ from tests.warehouses.samples import MAIN
 
 NETWORK = "127.204.69"
 COLUMNS = "(id UInt64, text String)"
-FILES, MESSAGES_PER_INSERT = 20, 500_000
-GOAL = 0.9
+MESSAGES_PER_INSERT, ROWS_PER_MB = 500_000, 9000
+KAFKA_GOAL = 0.9
+FILE_SETS = {10: (50, 0.8), 500: (2, 0.5)}
+"""The number of files and the goal, by the megabytes of a file."""
 NUMBERS = itertools.count()
 Load = Callable[[str], None]
 """Starts to fill the table of this name."""
@@ -36,28 +38,33 @@ Load = Callable[[str], None]
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--messages", type=int, default=3_000_000)
-    parser.add_argument("--rows", type=int, default=40_000_000, help="in the bucket")
+    parser.add_argument("--messages", type=int, default=3_000_000, help="0 leaves out Kafka")
+    parser.add_argument("--megabytes", type=int, nargs="*", choices=FILE_SETS, default=FILE_SETS)
     parser.add_argument("--runs", type=int, default=3)
     given = parser.parse_args()
     engine = provision(os.environ, print, ClickHouse(os.environ.get("BYOC_CLICKHOUSE", "auto")))
     with TemporaryDirectory() as name, running_lab(engine, NETWORK, Path(name), {"a": MAIN}) as lab:
-        compare_bucket(lab, given.rows, given.runs)
+        for megabytes in given.megabytes:
+            compare_bucket(lab, megabytes, given.runs)
+        if not given.messages:
+            return
         with running_broker(f"{NETWORK}.200", Path(name)) as broker:
             topic = Topic(name="load", broker=broker, server=lab["a"])
             compare_kafka(lab, topic, given.messages, given.runs)
             measure_delay(lab, Topic(name="single", broker=broker, server=lab["a"]))
 
 
-def compare_bucket(lab: Lab, rows: int, runs: int) -> None:
-    source, each = Folder(lab=lab, name="load").source(), rows // FILES
+def compare_bucket(lab: Lab, megabytes: int, runs: int) -> None:
+    """The files are JSON Lines without compression."""
+    (count, goal), each = FILE_SETS[megabytes], megabytes * ROWS_PER_MB
+    folder = Folder(lab=lab, name=f"of{megabytes}")
+    source, padding = folder.source(), "x" * 70
     url, login = source["bucket"]["url"], ", ".join(f"'{key}'" for key in KEYS.values())
-    for number in range(FILES):
-        lab["a"].query(
-            f"INSERT INTO FUNCTION s3('{url.replace('*', f'{number}.json.zst')}', {login},"
-            f" 'JSONEachRow') SELECT number AS id, concat('row ', number) AS text"
-            f" FROM numbers({number * each}, {each})"
-        )
+    for number in range(count):
+        ids = range(number * each, (number + 1) * each)
+        lines = (f'{{"id": {n}, "text": "row {n:09} {padding}"}}\n' for n in ids)
+        folder.put(f"{number}.json", "".join(lines))
+    print(f"{count} files of {megabytes} MB")
     files = f"('{url}', {login}, 'JSONEachRow')"
 
     def select(table: str) -> None:
@@ -69,7 +76,13 @@ def compare_bucket(lab: Lab, rows: int, runs: int) -> None:
         "S3Queue and a view": partial(queue_by_hand, lab, engine),
         "INSERT SELECT FROM s3()": select,
     }
-    compare(lab, loads, FILES * each, runs)
+    compare(lab, loads, count * each, runs, goal)
+    lab["a"].query("SYSTEM FLUSH LOGS")
+    peak = lab["a"].query(
+        "SELECT formatReadableSize(max(memory_usage)) FROM system.query_log"
+        f" WHERE match(query_id, '__(read|write)-') AND position(query, '/{folder.name}/')"
+    )
+    print(f"most memory of a query that read these files for the pipe: {peak}")
 
 
 def compare_kafka(lab: Lab, topic: Topic, messages: int, runs: int) -> None:
@@ -85,7 +98,7 @@ def compare_kafka(lab: Lab, topic: Topic, messages: int, runs: int) -> None:
         "Kafka pipe": lambda table: lab.create(table, topic.source()),
         "Kafka table and a view": by_hand,
     }
-    compare(lab, loads, messages, runs)
+    compare(lab, loads, messages, runs, KAFKA_GOAL)
 
 
 def queue_by_hand(lab: Lab, engine: str, table: str) -> None:
@@ -95,7 +108,7 @@ def queue_by_hand(lab: Lab, engine: str, table: str) -> None:
     )
 
 
-def compare(lab: Lab, loads: Mapping[str, Load], rows: int, runs: int) -> None:
+def compare(lab: Lab, loads: Mapping[str, Load], rows: int, runs: int, goal: float) -> None:
     """The first load is the one under test."""
     rates: dict[str, list[float]] = {name: [] for name in loads}
     for _, (name, load) in itertools.product(range(runs), loads.items()):
@@ -105,7 +118,7 @@ def compare(lab: Lab, loads: Mapping[str, Load], rows: int, runs: int) -> None:
         median = statistics.median(values)
         print(
             f"{name:<26} min {min(values):11,.0f}  median {median:11,.0f}  max {max(values):11,.0f}"
-            f" rows/s; the pipe has {subject / median:.2f} of that (goal: {GOAL})"
+            f" rows/s; the pipe has {subject / median:.2f} of that (goal: {goal})"
         )
 
 

@@ -196,8 +196,8 @@ def test_no_alert_or_panel_reads_a_counter_of_s3() -> None:
 
 def test_a_pipe_gives_up_no_file_because_blob_storage_failed() -> None:
     error = "Azure::Storage::StorageException: 503 Busy (in file/uri a.csv). (STD_EXCEPTION)"
-    assert not is_fault_of_file(error, "a.csv")
-    assert is_fault_of_file("Bad row: (in file/uri a.csv). (INCORRECT_DATA)", "a.csv")
+    assert not is_fault_of_file(error)
+    assert is_fault_of_file("Bad row: (in file/uri a.csv). (INCORRECT_DATA)")
 
 
 def test_an_object_of_an_unknown_writer_stays_for_a_week() -> None:

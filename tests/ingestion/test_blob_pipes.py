@@ -20,6 +20,12 @@ from tests.clickhouse.object_stores import BlobStore, blob, owners_api
 from tests.ingestion.pipes.files import Folder, written_as
 from tests.ingestion.pipes.lab import Lab, running_lab
 from tests.ingestion.pipes.refusals import refusal
+from tests.ingestion.pipes.whole_files import (
+    Comparison,
+    play,
+    resize,
+    small_blocks,  # noqa: F401 - a fixture
+)
 from tests.local.azure.storage import KEY, Storage
 from tests.warehouses.samples import MAIN
 
@@ -110,6 +116,13 @@ def test_a_new_pipe_is_refused_without_its_container_or_its_key(lab: Lab) -> Non
     assert "container does not exist" in refusal(lab, folder.source(url="az://absent/*"), key)
     wrong = {"connection_string": key["connection_string"].replace(KEY, KEY.swapcase())}
     assert "403" in refusal(lab, folder.source(), wrong)
+
+
+@pytest.mark.usefixtures("small_blocks")
+def test_tables_equal_the_good_files_after_an_interrupted_load(lab: Lab) -> None:
+    own = Comparison(folder=Blobs(lab=lab, name="whole"), file_format="CSVWithNames")
+    play(own, with_key(lab), "no_window", resize)
+    lab.delete("whole")
 
 
 def test_a_missing_container_is_reported_and_not_created(lab: Lab) -> None:

@@ -9,7 +9,7 @@ import pytest
 
 from clickhouse_byoc.local.clickhouse.engine import Engine
 from tests.clickhouse.fixtures import network  # noqa: F401 - a fixture
-from tests.ingestion.pipes.bucket_pipes import HASTY, plain_table, short_pauses  # noqa: F401
+from tests.ingestion.pipes.bucket_pipes import HASTY, plain_table
 from tests.ingestion.pipes.files import KEYS, Folder
 from tests.ingestion.pipes.lab import Lab, running_lab
 from tests.warehouses.samples import MAIN

@@ -1,6 +1,5 @@
 """The next step of a pipe, and which errors stop it."""
 
-import json
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 
@@ -21,7 +20,7 @@ from clickhouse_byoc.warehouses.pipes.decision import (
     next_status,
 )
 from clickhouse_byoc.warehouses.pipes.decision import PipeAction as Action
-from clickhouse_byoc.warehouses.pipes.failures import find_failure
+from clickhouse_byoc.warehouses.pipes.failures import find_failure, is_fault_of_file
 from clickhouse_byoc.warehouses.pipes.reading import Problem, Reading
 from tests.warehouses.pipe_samples import NEW
 from tests.warehouses.samples import LAKE, MAIN
@@ -158,29 +157,34 @@ def test_credentials_are_hidden_as_servers_quote_them():
     assert without_credentials(text, credentials) == "[hidden], '[hidden]', [hidden], user loader"
 
 
-def attempt(key: str, error: str, retries: int = files.MAX_ATTEMPTS) -> bytes:
-    return json.dumps({"file_path": key, "last_exception": error, "retries": retries}).encode()
+@pytest.mark.parametrize(
+    ("error", "is_fault"),
+    [
+        ("Cannot parse (in file/uri bucket/bad.csv): x. (INCORRECT_DATA)", True),
+        ("Constraint `c` is violated at row 1. (VIOLATED_CONSTRAINT)", True),
+        ("Reset (in file/uri bucket/cut.csv): x. (S3_ERROR)", False),
+        ("No such column text in table. (NO_SUCH_COLUMN_IN_TABLE)", False),
+        ("an answer without a code", False),
+    ],
+)
+def test_only_a_file_that_is_at_fault_is_given_up(error, is_fault):
+    assert is_fault_of_file(error) is is_fault
 
 
-def test_only_a_file_that_is_at_fault_is_given_up():
-    unparsed = "Cannot parse (in file/uri bucket/bad.csv): x. (INCORRECT_DATA)"
-    retried = {
-        "1": attempt("bad.csv", unparsed),
-        "2": attempt("in its batch.csv", unparsed),
-        "3": attempt("bad.csv", unparsed, files.MAX_ATTEMPTS - 1),
-        "4": attempt("cut.csv", "Reset (in file/uri bucket/cut.csv): x. (S3_ERROR)"),
-    }
-    assert list(files.hopeless_files(files.Progress(retried=retried), FILES)) == ["1"]
-
-
-def test_a_deleted_file_does_not_count_for_one_that_waits():
-    listing = {"listed": 2, "contents": 2, "files": [[1, 50], [2, 40]], "folders": [], "newest": ""}
-    progress = files.Progress(loaded=["1", "9"], loaded_count=2)
-    found = files.count_files(listing, progress, FILES, files.Omissions(), files.Audit(), 2)
-    assert (found.loaded, found.waiting, found.oldest_waiting_s) == (1, 1, 40)
+def test_each_listed_file_is_counted_once_and_a_deleted_one_only_if_it_is_unfinished():
+    listed = [
+        files.File(name=n, path=f"b/{n}", etag="", etag_hash=0, size=1, written_s=0, age_s=age_s)
+        for n, age_s in {"loaded": 90, "bad": 80, "begun": 50, "new": 40}.items()
+    ]
+    progress = files.Progress(
+        loaded=["loaded", "gone"], failed=["bad", "gone too"], unfinished=["begun", "lost"]
+    )
+    found = files.count_files(listed, progress)
+    assert (found.loaded, len(found.failed), found.waiting, found.oldest_waiting_s) == (1, 1, 3, 50)
+    assert found.planned == listed[-1:]
 
 
 def test_loaded_files_do_not_fill_keeper():
     most = 2 * files.MAX_FILES_PER_GIB
-    assert files.keeper_overflow(files.Progress(loaded_count=most), 2) is None
-    assert files.keeper_overflow(files.Progress(loaded_count=most + 1), 2).reason == "TooManyFiles"
+    assert files.keeper_overflow(most, 2) is None
+    assert files.keeper_overflow(most + 1, 2).reason == "TooManyFiles"

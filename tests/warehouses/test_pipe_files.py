@@ -5,35 +5,28 @@ import json
 import pytest
 
 from clickhouse_byoc.warehouses.pipes import file_versions
-from clickhouse_byoc.warehouses.pipes.file_versions import Version
 from clickhouse_byoc.warehouses.pipes.omitted_fields import Shape, is_renamed, omitted_fields
 
 NAME, LOADED_S = str(2**64 - 1), 100
-FIRST, SECOND = Version(1, LOADED_S), Version(2, LOADED_S)
-SAME_BYTES, LATER = Version(1, LOADED_S + 9), Version(2, LOADED_S + 1)
+OWN, OF_QUEUE = {"version": 1}, {"last_processed_timestamp": LOADED_S}
+FIRST, SECOND = (1, LOADED_S), (2, LOADED_S)
+SAME_BYTES, LATER = (1, LOADED_S + 9), (2, LOADED_S + 1)
 LISTINGS = {
-    "unchanged": ([("loaded", FIRST), ("loaded", FIRST)], False),
-    "within the second of its load": ([("loaded", FIRST), ("loaded", SECOND)], True),
-    "with the same bytes": ([("loaded", FIRST), ("loaded", SAME_BYTES)], False),
-    "before the first listing": ([("loaded", LATER), ("loaded", LATER)], True),
-    "right after it waited": ([("waiting", FIRST), ("loaded", SECOND)], True),
-    "while it waited": ([("waiting", FIRST), ("waiting", SECOND), ("loaded", SECOND)], False),
-    "while it was read": ([("waiting", FIRST), ("held", SECOND), ("loaded", SECOND)], True),
-    "repaired": ([("waiting", FIRST), ("failing", FIRST), ("loaded", SECOND)], False),
-    "deleted and written again": ([("loaded", FIRST), ("loaded", None), ("loaded", SECOND)], True),
-    "moved away": ([("loaded", FIRST), ("loaded", SECOND), ("loaded", None)], False),
+    "unchanged": (OWN, FIRST, FIRST, False),
+    "before the first listing": (OWN, SECOND, SECOND, True),
+    "with the same bytes": (OWN, SAME_BYTES, SAME_BYTES, False),
+    "moved away": (OWN, SECOND, None, False),
+    "unchanged since a queue loaded it": (OF_QUEUE, FIRST, FIRST, False),
+    "after a queue loaded it": (OF_QUEUE, LATER, LATER, True),
+    "in the second in which a queue loaded it": (OF_QUEUE, FIRST, SECOND, True),
 }
 
 
-@pytest.mark.parametrize(("listings", "expected"), LISTINGS.values(), ids=LISTINGS.keys())
-def test_a_file_is_overwritten_if_another_version_was_loaded(listings, expected):
-    shards, node = [], json.dumps({"last_processed_timestamp": LOADED_S}).encode()
-    for state, version in listings:
-        recorded, listed = file_versions.unpack_versions(shards), {NAME: version} if version else {}
-        sets = ([NAME] * (state == each) for each in ("loaded", "held", "failing"))
-        nodes = {NAME: node} if state == "loaded" and NAME not in recorded else {}
-        versions = file_versions.next_versions(recorded, listed, *sets, nodes)
-        shards = file_versions.pack_versions(versions)
+@pytest.mark.parametrize(("node", "first", "last", "expected"), LISTINGS.values(), ids=LISTINGS)
+def test_a_file_is_overwritten_if_another_version_was_loaded(node, first, last, expected):
+    version = file_versions.loaded_version(json.dumps(node).encode(), *first)
+    versions = file_versions.unpack_versions(file_versions.pack_versions({NAME: version}))
+    listed = {NAME: last} if last else {}
     assert file_versions.overwritten_files(versions, listed) == [NAME] * expected
 
 

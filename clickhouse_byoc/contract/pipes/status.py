@@ -19,8 +19,6 @@ IGNORED_FILES_NOTE = "filesWithFieldsWithoutColumn"
 """This note has a file for each of those fields, as a JSON object."""
 STRICT_NOTE = "strictByDefault"
 """Pipes of earlier releases lack this note, and are lenient unless their spec says otherwise."""
-UNCHECKED_NOTE = "filesNotChecked"
-"""This note has the number of loaded files whose field names have not been read yet."""
 
 
 class PipePhase(StrEnum):
@@ -63,7 +61,7 @@ class Figures:
         int | None, Field("Log above which PostgreSQL gives up the slot.", format="int64")
     ] = None
     files_loaded: Annotated[
-        int | None, Field("Files in the bucket that have been loaded or skipped.", format="int64")
+        int | None, Field("Files in the bucket that have been loaded.", format="int64")
     ] = None
     files_waiting: Annotated[
         int | None, Field("Files that have not been loaded yet.", format="int64")
@@ -74,7 +72,8 @@ class Figures:
     files_identical: Annotated[
         int | None,
         Field(
-            "Files with the same bytes as another, which deduplication may drop.", format="int64"
+            "Files with the same bytes as another that an earlier release may have skipped.",
+            format="int64",
         ),
     ] = None
     files_overwritten: Annotated[

@@ -79,13 +79,21 @@ class KeeperSession:
             batch = paths[start : start + MAX_PIPELINED_REQUESTS]
             self.commit(create={path: nodes[path] for path in batch}, replace={})
 
-    def commit(self, *, create: Mapping[str, bytes], replace: Mapping[str, bytes]) -> None:
+    def commit(
+        self,
+        *,
+        create: Mapping[str, bytes],
+        replace: Mapping[str, bytes],
+        delete: Sequence[str] = (),
+    ) -> None:
         """Applies all changes in one transaction."""
-        transaction, paths = self.client.transaction(), [*create, *replace]
+        transaction, paths = self.client.transaction(), [*create, *replace, *delete]
         for node in create.items():
             transaction.create(*node)
         for node in replace.items():
             transaction.set_data(*node)
+        for path in delete:
+            transaction.delete(path)
         results = self.wait(transaction.commit_async(), paths[0])
         if failed := [each for each in results if isinstance(each, Exception)]:
             cause = next((each for each in failed if not isinstance(each, RolledBackError)), None)

@@ -2,7 +2,6 @@
 
 from collections.abc import Mapping
 from contextlib import AbstractContextManager
-from datetime import timedelta
 from functools import partial
 
 from clickhouse_byoc.common.cluster_error import ClusterError
@@ -18,15 +17,12 @@ from clickhouse_byoc.controller.pipes.kafka import KafkaDriver
 from clickhouse_byoc.controller.pipes.postgres import CATALOG_TIMEOUT, PostgresDriver
 from clickhouse_byoc.controller.pipes.source import SourceDriver
 from clickhouse_byoc.controller.reconcile.keeper.definitions_copy import serving_address
-from clickhouse_byoc.warehouses.pipes.files import LISTING_TIMEOUT_S
-
-SLOW_SQL = HttpSql(query_timeout=timedelta(seconds=LISTING_TIMEOUT_S + 5))
 
 
 def source_drivers(kube: KubeClient, cluster: Cluster) -> Mapping[SourceKind, SourceDriver]:
     sql, keeper = HttpSql(), partial(open_keeper, cluster)
     return {
-        SourceKind.BUCKET: BucketDriver(sql=sql, slow_sql=SLOW_SQL, keeper=keeper),
+        SourceKind.BUCKET: BucketDriver(sql=sql, keeper=keeper),
         SourceKind.KAFKA: KafkaDriver(sql=sql, resolve=find_addresses),
         SourceKind.POSTGRES: PostgresDriver(sql=HttpSql(query_timeout=CATALOG_TIMEOUT), kube=kube),
     }

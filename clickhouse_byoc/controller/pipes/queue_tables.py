@@ -19,7 +19,6 @@ from clickhouse_byoc.warehouses.pipes.reading import Problem
 
 Present = Mapping[str, str]
 """The parts that a replica has, with their comments."""
-FOLDERS_NOTE = "fieldsInPaths"
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -58,8 +57,7 @@ class QueueTables:
         pipe = self.site.pipe
         peers = [peer for peer in self.site.serving if peer in self.present]
         rows = self.rows(peers[0], samples.columns_query(pipe)) if peers else []
-        folders = pipe.status.notes.get(FOLDERS_NOTE, "").split("/")
-        return Layout(pipe=pipe, table=by_name(rows), folders=set(filter(None, folders)))
+        return Layout(pipe=pipe, table=by_name(rows))
 
     def mark_for(self, layout: Layout) -> str:
         text = repr((layout.structure, layout.settings, layout.aliases, layout.values))

@@ -47,9 +47,5 @@ class Recent(Generic[T]):
         """Returns the time of the value that `of` has just returned."""
         return self.known[uid].taken_at
 
-    def last(self, uid: str, version: object) -> T | None:
-        known = self.known.get(uid)
-        return known.value if known and known.version == version else None
-
     def forget(self, uid: str) -> None:
         self.known.pop(uid, None)

@@ -12,7 +12,6 @@ from clickhouse_byoc.contract.pipes.status import (
     FIGURES,
     IGNORED_FILES_NOTE,
     IGNORED_NOTE,
-    UNCHECKED_NOTE,
     Figures,
 )
 
@@ -42,9 +41,6 @@ def facts_of(pipe: Pipe) -> dict[str, str]:
         "reason": f"{status.reason}: {status.message}" if status.message else "",
         **{name: f"{value:,}" for name, value in figures.items() if value is not None},
         **({"files overwritten": "not checked"} if is_unchecked else {}),
-        "files with unchecked fields": "all"
-        if is_unchecked
-        else status.notes.get(UNCHECKED_NOTE, ""),
         IGNORED_FACT: ignored and f"{ignored} (see docs/pipes.md#columns)",
         "error table": pipe.destination.error_table if status.figures.bad_records else "",
     }

@@ -32,6 +32,11 @@ LACK_ADVICE = (
     "Correct the file, or map a renamed field in a new pipe. If files may lack a column, give it a"
     " DEFAULT; a Nullable one gets NULL"
 )
+HEADER_CAUSES = (
+    "A field may have another name, the file another separator, or its first line is not the header"
+)
+MAY_BE_LOADED = "Delete any of its rows that the table and its views have, then run byoc pipe retry"
+UNKNOWN_FIELD = "Unknown field found"
 BLOB_ERROR = "AZURE_BLOB_STORAGE_ERROR"
 INTERRUPTIONS = frozenset(
     {
@@ -49,6 +54,14 @@ PRESSURE = frozenset(
     }
 )
 """These errors are transient, but in a user's view they still duplicate rows."""
+SURROUNDINGS = frozenset(
+    {
+        *("UNKNOWN_TABLE", "UNKNOWN_DATABASE", "NO_SUCH_COLUMN_IN_TABLE", "TABLE_IS_DROPPED"),
+        *("NAMED_COLLECTION_DOESNT_EXIST", "ACCESS_DENIED", "SESSION_IS_LOCKED", "DNS_ERROR"),
+        *("S3_OBJECT_CHANGED_DURING_READ", "FILE_DOESNT_EXIST", "UNKNOWN_SETTING", "AWS_ERROR"),
+    }
+)
+"""These errors can occur while a file is read, and say nothing about its content."""
 
 
 def find_failure(errors: Sequence[str]) -> Problem | None:
@@ -59,6 +72,16 @@ def find_failure(errors: Sequence[str]) -> Problem | None:
     if view := users_view(lasting[-1]):
         advice = f"view {view} fails, and every further attempt could repeat rows"
         return Problem(reason="ViewFailed", message=f"{advice}: {summary(lasting[-1])}")
+    return Problem(reason="InsertFailed", message=summary(lasting[-1]))
+
+
+def find_load_failure(errors: Sequence[str]) -> Problem | None:
+    """`errors` are those of the latest inserts of a bucket pipe, which repeat no rows."""
+    lasting = [error for error in errors if not is_passing(error)]
+    if len(lasting) <= MAX_FAILED_INSERTS:
+        return None
+    if view := users_view(lasting[-1]):
+        return Problem(reason="ViewFailed", message=f"view {view} fails: {summary(lasting[-1])}")
     return Problem(reason="InsertFailed", message=summary(lasting[-1]))
 
 
@@ -82,7 +105,7 @@ def is_lasting_insert_error(error: str) -> bool:
 
 
 def is_insert_error(error: str) -> bool:
-    if NAMED_FILE.search(error) or REGISTRY_DOWN in error.partition(": while")[0]:
+    if REGISTRY_DOWN in error.partition(": while")[0]:
         return False
     return bool(VIEW.search(error)) or code_of(error) in ("UNKNOWN_TABLE", "UNKNOWN_DATABASE")
 
@@ -92,20 +115,15 @@ def is_passing(error: str) -> bool:
     return code_of(error) in INTERRUPTIONS | PRESSURE | {"", "AUTHENTICATION_FAILED"}
 
 
-def is_fault_of_file(error: str, key: str) -> bool:
-    """The other files of a failed batch have the same error. For S3, it also has the bucket."""
-    if names_bad_record(error, key):
-        return True
-    is_named = f"(in file/uri {key})" in error or f"/{key})" in error
-    return is_named and not is_insert_error(error) and not is_passing(error)
+def is_fault_of_file(error: str) -> bool:
+    """Checks whether reading files has failed because of what one of them contains."""
+    return bool(NAMED_FILE.search(error)) or not (
+        is_passing(error) or code_of(error) in SURROUNDINGS
+    )
 
 
-def names_bad_record(error: str, key: str) -> bool:
-    """Retrying such a file cannot help. The path in the error may start with the bucket."""
-    if (found := NAMED_FILE.search(error)) is None:
-        return False
-    path = decode(found[1])
-    return key in (path, path.partition("/")[2])
+def is_too_large(error: str) -> bool:
+    return code_of(error) == "MEMORY_LIMIT_EXCEEDED"
 
 
 def lacking_field(error: str) -> str:
@@ -139,9 +157,6 @@ def summary(error: str) -> str:
     if name := lacking_field(error):
         return f"the file lacks the field {name}, which may have another name. {LACK_ADVICE}"
     if OMITTED.search(error):
-        return (
-            "the header lacks a column. A field may have another name, the file another separator,"
-            f" or its first line is not the header. {LACK_ADVICE}"
-        )
+        return f"the header lacks a column. {HEADER_CAUSES}. {LACK_ADVICE}"
     text = re.split(r",? Stack trace| \(version ", error)[0].rpartition("DB::Exception: ")[2]
     return " ".join(text.split())[:MAX_ERROR_CHARS]

@@ -77,7 +77,7 @@ LAST_SECOND = 253_402_300_799
 """The Unix time at which the year 9999 ends."""
 NO_VALUE = r"'\0no value'"
 PATH = "concat('/', source._path)"
-"""In a queue, the path has no bucket, so it may start with a folder such as day=2026-01-05/."""
+"""The path has no bucket, so it may start with a folder such as day=2026-01-05/."""
 PROBLEM = "_pipe_problem"
 """An alias in the query: why the record is bad, or empty. It is slow, so ask IS_BAD first."""
 IS_BAD = "_pipe_is_bad"
@@ -356,12 +356,6 @@ class Layout:
         if self.pipe.strict and len(self.read) > 1 and all(each.is_empty for each in self.read):
             nothing = " AND ".join(each.is_empty for each in self.read)
             problems = {nothing: "'a record has no value for any column'", **problems}
-        if isinstance(self.pipe.source, BucketSource):  # until the controller has listed the file
-            unknown = [f.name for f in self.fields if f.aliases and f.name not in self.folders]
-            folders = ", ".join(map(literal, unknown))
-            found = f"hasAny(extractAll({PATH}, '/([^/=]+)='), [{folders}])"
-            has_one = f"position(source._path, '=') > 0 AND {found}"
-            problems = {has_one: "'its path has a new field'", **problems} if unknown else problems
         named = {name: text for each in self.fields for name, text in each.aliases.items()}
         named |= {f"_pipe_bad{n}": f"ifNull({when}, 0)" for n, when in enumerate(problems)}
         cases = "".join(f"_pipe_bad{n}, {text}, " for n, text in enumerate(problems.values()))

@@ -45,7 +45,6 @@ READERS = {
 }
 """For each format: the format and structure to read it in, what to select, and how many rows."""
 TIME_DIGITS = {"timestamp-millis": 3, "timestamp-micros": 6, "timestamp-nanos": 9}
-ADVICE = "Delete its rows from the table, correct the file, and move it to a new name"
 
 
 def names_fields(layout: Layout) -> bool:

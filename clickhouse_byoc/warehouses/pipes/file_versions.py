@@ -1,26 +1,17 @@
 """Finds the files that were overwritten after a pipe had loaded them.
 
-The queue records only the name of a file and the time of its load. So the controller keeps the
-version of each file in Keeper, as a hash of its ETag.
+The node of a loaded file has its version, as a hash of its ETag. Reading every node for each
+listing would be slow, so a few more nodes hold all versions.
 """
 
 import json
 import struct
-from collections.abc import Collection, Iterable, Mapping
-from dataclasses import dataclass
+from collections.abc import Iterable, Mapping
 
 SHARDS = 64
-"""A node per file would double what a pipe takes of Keeper's memory."""
 ENTRY = struct.Struct(">QQ")
 UNKNOWN_VERSION = 0
 """The version that was loaded was gone before the controller saw the file."""
-
-
-@dataclass(frozen=True, slots=True)
-class Version:
-    etag_hash: int
-    written_s: int
-    """Unix time of the file's last change."""
 
 
 def unpack_versions(shards: Iterable[bytes]) -> dict[str, int]:
@@ -35,32 +26,18 @@ def pack_versions(versions: Mapping[str, int]) -> list[bytes]:
     return [b"".join(sorted(each)) for each in shards]
 
 
-def next_versions(
-    recorded: Mapping[str, int],
-    listed: Mapping[str, Version],
-    loaded: Collection[str],
-    held: Collection[str],
-    failing: Collection[str],
-    new_nodes: Mapping[str, bytes],
-) -> dict[str, int]:
-    """The record of a waiting file follows the bucket until a replica holds the file. That of a
-    loaded file stays, even if the file is deleted. A failing file has none: it may be repaired.
-
-    `new_nodes` are the queue's nodes of the loaded files that have no record yet.
-    """
-    versions = {name: etag for name, etag in recorded.items() if name in loaded}
-    for name, version in listed.items():
-        if name in new_nodes:
-            is_later = version.written_s > json.loads(new_nodes[name])["last_processed_timestamp"]
-            versions[name] = UNKNOWN_VERSION if is_later else version.etag_hash
-        elif name not in loaded and name not in failing:
-            versions[name] = version.etag_hash
-            if name in held:
-                versions[name] = recorded.get(name, version.etag_hash)
-    return versions
+def loaded_version(node: bytes, etag_hash: int, written_s: int) -> int:
+    """The other arguments describe the listed file. The queue of an earlier release has recorded
+    only the time of the load."""
+    facts = json.loads(node)
+    if "version" in facts:
+        return int(facts["version"])
+    return UNKNOWN_VERSION if written_s > facts["last_processed_timestamp"] else etag_hash
 
 
-def overwritten_files(versions: Mapping[str, int], listed: Mapping[str, Version]) -> list[str]:
+def overwritten_files(
+    versions: Mapping[str, int], listed: Mapping[str, tuple[int, int]]
+) -> list[str]:
     """Returns the names of their nodes, the latest change first."""
-    changed = (name for name, v in listed.items() if versions.get(name, v.etag_hash) != v.etag_hash)
-    return sorted(changed, key=lambda name: (-listed[name].written_s, name))
+    changed = (name for name, (etag, _) in listed.items() if versions.get(name, etag) != etag)
+    return sorted(changed, key=lambda name: (-listed[name][1], name))

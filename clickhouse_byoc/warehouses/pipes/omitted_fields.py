@@ -1,6 +1,6 @@
 """Tells a renamed field of a JSON file from one that its records merely leave out.
 
-A JSON file has no schema, and the queue cannot see fields that it does not know. So it refuses a
+A JSON file has no schema, and the parser cannot see fields that it does not know. So it refuses a
 record that lacks a required field, and the controller then reads the names in that file.
 """
 
@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from clickhouse_byoc.warehouses.pipes.fields import Layout
-from clickhouse_byoc.warehouses.pipes.files import FILE_KEY, LISTING_TIMEOUT_S
+from clickhouse_byoc.warehouses.pipes.files import File, is_among
 from clickhouse_byoc.warehouses.pipes.tables import Names, function_name
 from clickhouse_byoc.warehouses.server.statements import identifier, literal
 
@@ -28,7 +28,7 @@ class Shape:
     """Their fields that no column takes."""
 
 
-def shapes_query(layout: Layout, digest: str, key: str) -> str:
+def shapes_query(layout: Layout, digest: str, file: File) -> str:
     pipe = layout.pipe
     required = ", ".join(map(literal, layout.required))
     taken = ", ".join(literal(each.name) for each in layout.fields)
@@ -39,9 +39,7 @@ SELECT DISTINCT arrayFilter(name -> NOT has(names, name), [{required}]) AS absen
     arrayFilter(name -> NOT has([{taken}], name), names) AS unknown
 FROM {function_name(pipe)}({identifier(Names(pipe).collection(digest))},
     format = 'JSONAsString', structure = 'json String')
-WHERE {FILE_KEY} = {literal(key)} LIMIT {MAX_SHAPES_PER_OMISSION} BY empty LIMIT {MAX_SHAPES}
-SETTINGS max_execution_time = {LISTING_TIMEOUT_S - 10}, timeout_overflow_mode = 'break',
-    s3_retry_attempts = 2
+WHERE {is_among([file])} LIMIT {MAX_SHAPES_PER_OMISSION} BY empty LIMIT {MAX_SHAPES}
 """  # noqa: S608 - the names are quoted
 
 

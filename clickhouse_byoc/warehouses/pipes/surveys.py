@@ -13,6 +13,14 @@ def parts_query(pipe: Pipe) -> str:
     )
 
 
+def queries_query(label: str) -> str:
+    return f"SELECT query_id FROM system.processes WHERE startsWith(query_id, {literal(label)})"  # noqa: S608
+
+
+def kill_queries(label: str) -> str:
+    return f"KILL QUERY WHERE startsWith(query_id, {literal(label)}) ASYNC"
+
+
 def collections_query(pipe: Pipe) -> str:
     prefix = literal(Names(pipe).collection())
     return f"SELECT name FROM system.named_collections WHERE startsWith(name, {prefix})"  # noqa: S608

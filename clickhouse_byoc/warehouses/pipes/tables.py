@@ -1,8 +1,7 @@
-"""The tables and views of a bucket or Kafka pipe.
+"""The tables and views of a pipe. A bucket pipe has only the destination, and Kafka has these:
 
-    bucket   queue -> feed -> destination
-    Kafka    queue -> feed -> inbox -> rows   -> destination
-                                    -> errors -> error table
+    queue -> feed -> inbox -> rows   -> destination
+                           -> errors -> error table
 
 All but the last are in a database that each replica holds in memory. So a replica reads only after
 the controller has created them there: not in another service, not before it has the users' views,
@@ -22,7 +21,7 @@ from clickhouse_byoc.contract.pipes.model import (
     Pipe,
 )
 from clickhouse_byoc.contract.pipes.sources import BucketSource
-from clickhouse_byoc.warehouses.pipes.failures import BAD_RECORD, BAD_VALUE, REGISTRY_DOWN
+from clickhouse_byoc.warehouses.pipes.failures import BAD_VALUE, REGISTRY_DOWN
 from clickhouse_byoc.warehouses.pipes.fields import IS_BAD, PROBLEM, Layout, Settings
 from clickhouse_byoc.warehouses.server.sharing_statements import table_in
 from clickhouse_byoc.warehouses.server.statements import identifier, literal
@@ -43,17 +42,6 @@ ERROR_COLUMNS = {
 }
 ERROR_DAYS = 7
 BATCH_WAIT_MS = 1000
-POLL_MS, MIN_POLL_MS = 10_000, 1000
-FILE_BY_FILE: Settings = {
-    # The queue's own token is the ETag. Without it, the table hashes the rows with their path.
-    "deduplication_v2": 0,
-    # That hash repeats only if an insert has the same rows in the same order.
-    "max_processed_files_before_commit": 1,
-    "input_format_parquet_preserve_order": 1,
-    "parallel_inserts": 1,
-    # Each thread holds a block of its own in memory.
-    "processing_threads_num": 4,
-}
 KEEPER_ROOT = "/clickhouse/pipes"
 REGISTRY_FAULT = "while fetching schema"
 UNKNOWN_SCHEMA = "HTTP status code: 404"
@@ -87,16 +75,6 @@ class Names:
     @property
     def keeper_folder(self) -> str:
         return f"{KEEPER_ROOT}/{self.pipe.uid}"
-
-    @property
-    def keeper_path(self) -> str:
-        """Keeper records under this path which files have been loaded."""
-        return f"{self.keeper_folder}/queue"
-
-    @property
-    def file_by_file_path(self) -> str:
-        """This node exists if the pipe has started with one insert for each file."""
-        return f"{self.keeper_folder}/file-by-file"
 
 
 def managed_tables(pipe: Pipe) -> dict[str, str]:
@@ -138,52 +116,6 @@ def create_error_table(pipe: Pipe) -> str:
         f" PARTITION BY toDate(time) ORDER BY time TTL time + INTERVAL {ERROR_DAYS} DAY"
         " SETTINGS ttl_only_drop_parts = 1"
     )
-
-
-def bucket_tables(layout: Layout, digest: str, mark: str, defaults: Settings) -> list[str]:
-    """A bad record fails its batch, with an error that names its file."""
-    pipe, names = layout.pipe, Names(layout.pipe)
-    named = f"concat('{BAD_RECORD} ', hex(source._path), ' ', hex(left({PROBLEM}, 200)))"
-    check = f"if({IS_BAD}, toUInt8(if({PROBLEM} = '', '1', {named})), 1)"
-    return [
-        create_bucket_queue(layout, digest, names.keeper_path, defaults) + comment(mark),
-        create_view(names, FEED, names.destination, layout.values, QUEUE, layout.aliases)
-        + f" WHERE {require_columns(pipe)} AND {check}",
-    ]
-
-
-def create_bucket_queue(layout: Layout, digest: str, keeper_path: str, defaults: Settings) -> str:
-    source, chosen = layout.pipe.source, dict(layout.pipe.settings)
-    assert isinstance(source, BucketSource)
-    engine = "AzureQueue" if source.is_blob_storage else "S3Queue"
-    poll_ms = chosen.get("object_storage_polling_interval_ms", POLL_MS)
-    optional = {
-        "processing_threads_num": chosen.get("object_storage_concurrency"),
-        "max_processed_bytes_before_commit": chosen.get("object_storage_max_insert_bytes"),
-        "max_processed_files_before_commit": chosen.get("object_storage_max_file_count"),
-    }
-    settings: dict[str, str | int] = {
-        # The other mode silently passes over a file whose reading has failed halfway.
-        "mode": "unordered",
-        "keeper_path": keeper_path,
-        # By default it forgets all but the last 1,000 files, and loads the others again.
-        "tracked_files_limit": 0,
-        # It would also give up good files while a view fails. The controller decides instead.
-        "loading_retries": 1_000_000_000,
-        "polling_min_timeout_ms": min(poll_ms, MIN_POLL_MS),
-        "polling_max_timeout_ms": poll_ms,
-        "polling_backoff_ms": MIN_POLL_MS,
-        **defaults,
-        **{name: value for name, value in optional.items() if value},
-    }
-    return create_queue(layout, engine, settings, digest)
-
-
-def may_load_file_by_file(pipe: Pipe) -> bool:
-    """A user may ask for batches. Blob Storage needs none of this, since a copy gets a new ETag."""
-    assert isinstance(pipe.source, BucketSource)
-    batch = int(dict(pipe.settings).get("object_storage_max_file_count") or 1)
-    return batch == 1 and not pipe.source.is_blob_storage
 
 
 def function_name(pipe: Pipe) -> str:
@@ -284,7 +216,7 @@ def column_names_query(place: Destination) -> str:
 
 
 def remove_table(pipe: Pipe, part: str) -> str:
-    """Dropping the last S3Queue table would make Keeper forget which files have been loaded."""
+    """Dropping the last S3Queue of an earlier release would delete its list of loaded files."""
     name = Names(pipe).full(part)
     if part == QUEUE and isinstance(pipe.source, BucketSource):
         return f"DETACH TABLE IF EXISTS {name} SYNC"

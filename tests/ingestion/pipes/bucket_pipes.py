@@ -7,7 +7,7 @@ from datetime import timedelta
 import pytest
 
 from clickhouse_byoc.contract.pipes.status import PipeStatus
-from clickhouse_byoc.controller.pipes import bucket
+from clickhouse_byoc.controller.pipes import file_loader
 from tests.ingestion.pipes.files import Folder, written_as
 from tests.ingestion.pipes.lab import Lab
 
@@ -18,21 +18,15 @@ NO_DEDUPLICATION = (
 NAMING_FORMATS = ("Parquet", "Avro", "JSONEachRow", "CSVWithNames", "TabSeparatedWithNames")
 
 
-@pytest.fixture(autouse=True)
-def short_pauses(monkeypatch: pytest.MonkeyPatch) -> None:
-    """On a busy machine a listing can take 20 s, and the usual pause would outlast the test."""
-    monkeypatch.setattr("clickhouse_byoc.controller.pipes.recent.REST_FACTOR", 1)
-
-
 def plain_table(lab: Lab, name: str) -> None:
-    """Shows every file that is read twice."""
+    """Has no deduplication window, like a MergeTree table of an earlier release."""
     columns = "(id UInt64, text String) ORDER BY id"
     lab["a"].query(f"CREATE TABLE {name} {columns} SETTINGS {NO_DEDUPLICATION}")
 
 
 @pytest.fixture(autouse=True)
 def frequent_listings(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(bucket, "LISTING_INTERVAL", timedelta(seconds=1))
+    monkeypatch.setattr(file_loader, "LISTING_INTERVAL", timedelta(seconds=1))
 
 
 def put_row(folder: Folder, file_format: str, name: str, values: str) -> None:

@@ -34,7 +34,6 @@ from clickhouse_byoc.controller.cluster import Key
 from clickhouse_byoc.controller.keeper_recovery.keeper_client import keeper_session
 from clickhouse_byoc.controller.kubernetes.client import PIPE
 from clickhouse_byoc.controller.pipes.bucket import BucketDriver
-from clickhouse_byoc.controller.pipes.drivers import SLOW_SQL
 from clickhouse_byoc.controller.pipes.kafka import KafkaDriver
 from clickhouse_byoc.controller.pipes.objects import KubePipes
 from clickhouse_byoc.controller.pipes.tools import PipeTools
@@ -197,6 +196,22 @@ class Lab:
         with client_for(None, target) as client:  # type: ignore[arg-type]
             yield Replica(client=client, target=target, external_id="", credentials=credentials)
 
+    @property
+    def bucket_driver(self) -> BucketDriver:
+        assert self.stage.world.pipes is not None
+        driver = self.stage.world.pipes.drivers[SourceKind.BUCKET]
+        assert isinstance(driver, BucketDriver)
+        return driver
+
+    def restart_controller(self) -> None:
+        """Forgets all that is in memory. The queries of the former loaders go on."""
+        with self.lock:
+            for loader in self.bucket_driver.loaders.values():
+                loader.end()
+            self.bucket_driver.loaders.clear()
+            self.bucket_driver.writing.clear()
+            self.due_s.clear()
+
     def reconcile(self, name: str) -> None:
         with self.lock:
             self.stage.kube.now = datetime.now(UTC)
@@ -235,7 +250,6 @@ def running_lab(
             SourceKind.KAFKA: KafkaDriver(sql=sql, resolve=lambda host: None),
             SourceKind.BUCKET: BucketDriver(
                 sql=sql,
-                slow_sql=SLOW_SQL,
                 keeper=lambda _: keeper_session(warehouse.keeper.address),
             ),
         }
@@ -250,3 +264,4 @@ def running_lab(
         finally:
             ending.set()
             controller.join()
+            lab.restart_controller()

@@ -15,7 +15,6 @@ from clickhouse_byoc.warehouses.pipes.tables import KEEPER_ROOT, Names
 from tests.ingestion.pipes.bucket_pipes import (
     HASTY,
     plain_table,
-    short_pauses,  # noqa: F401 - a fixture
 )
 from tests.ingestion.pipes.files import KEYS, Folder
 from tests.ingestion.pipes.lab import Lab
@@ -49,63 +48,50 @@ def test_a_bad_file_is_named_and_can_be_loaded_after_its_repair(lab: Lab) -> Non
     assert "_byoc_pipe" not in lab["a"].query("SELECT name FROM system.named_collections")
 
 
-def folder_with_copies(lab: Lab, name: str) -> Folder:
-    folder = Folder(lab=lab, name=name)
-    folder.put("other.json", '{"id": 1}\n')
-    for day in (1, 2, 3):
-        folder.put(f"{day}.json", '{"id": 99}\n')
-    return folder
+def test_equal_files_are_all_loaded_also_in_batches_and_later(lab: Lab) -> None:
+    folder = Folder(lab=lab, name="twins")
+    lab["a"].query("CREATE TABLE twins (dt Date, id UInt64, path String) ORDER BY dt")
+    for day in (3, 4):
+        folder.put(f"dt=2027-01-0{day}/stock.csv", "id\n7\n")
+    source = folder.source(format="CSVWithNames", isContinuous=True)
+    source["bucket"]["url"] += "*"
+    columns = {"dt": "Date", "id": "UInt64", "path": "String"}
+    lab.create(
+        "twins",
+        source,
+        KEYS,
+        destination={"columns": [{"name": name, "type": kind} for name, kind in columns.items()]},
+        fieldMappings=[{"sourceField": "_path", "destinationField": "path"}],
+        settings=HASTY | {"object_storage_max_file_count": 10},
+    )
+    lab.reach("twins", "Running", files_loaded=2)
+    folder.put("dt=2027-01-05/stock.csv", "id\n7\n")
+    lab.reach("twins", "Running", files_loaded=3, files_identical=0)
+    assert lab.counts("twins") == (3, 1)
+    assert lab["a"].query("SELECT dt, path FROM twins ORDER BY dt").splitlines() == [
+        f"2027-01-0{day}\ttwins/dt=2027-01-0{day}/stock.csv" for day in (3, 4, 5)
+    ]
 
 
-def test_files_with_the_same_bytes_are_all_loaded(lab: Lab) -> None:
-    lab.create("twins", folder_with_copies(lab, "twins").source(), KEYS, settings=HASTY)
-    assert not lab.reach("twins", "Completed", files_loaded=4).figures.files_identical
-    assert lab.counts("twins") == (4, 2)
-    lab.delete("twins")
+def test_deleted_bad_files_do_not_count_against_the_loaded_ones(lab: Lab) -> None:
+    folder = Folder(lab=lab, name="counted")
+    folder.add("1.json", "2.json", "3.json")
+    for name in ("x.json", "y.json"):
+        folder.put(name, "no JSON")
+    lab.create("counted", folder.source(isContinuous=True), KEYS, settings=HASTY)
+    lab.reach("counted", "Running", files_loaded=3, files_failed=2)
+    folder.bucket.delete(["counted/x.json", "counted/y.json"])
+    assert lab.reach("counted", "Running", files_loaded=3, files_failed=0).bad_files == ()
 
 
-def test_a_later_copy_is_loaded_and_a_file_that_is_read_again_is_not(lab: Lab) -> None:
-    name = "copies"
-    folder = Folder(lab=lab, name=name)
-    folder.put("0.json", '{"id": 99}\n')
-    lab.create(name, folder.source(isContinuous=True), KEYS, settings=HASTY)
-    lab.reach(name, "Running", files_loaded=1)
-    folder_with_copies(lab, name)
-    lab.reach(name, "Running", files_loaded=5)
-    lab.edit(name, desired="Stopped")
-    lab.reach(name, "Stopped")
-    loaded = f"{Names(lab.pipe(name)).keeper_path}/processed"
-    with keeper_session(lab.warehouse.keeper.address) as keeper:
-        for node in keeper.children(loaded)[:3]:  # as after a crash before the commit
-            keeper.delete_tree(f"{loaded}/{node}")
-        for rid in "ab":  # a server remembers the files too
-            lab.kill(rid)
-            lab[rid].start()
-            lab.set_pod(rid)
-        lab.start(name)
-        lab.until(lambda: len(keeper.children(loaded)) == 5, "the files are read again")
-    assert lab.counts(name) == (5, 2)
-    lab.delete(name)
-
-
-def test_a_pipe_that_loads_batches_counts_files_with_the_same_bytes(lab: Lab) -> None:
-    batches = HASTY | {"object_storage_max_file_count": 10}
-    lab.create("batches", folder_with_copies(lab, "batches").source(), KEYS, settings=batches)
-    lab.reach("batches", "Completed", files_loaded=4, files_identical=2)
-    lab.delete("batches")
-
-
-def test_attempts_at_a_large_bad_file_repeat_no_row_and_end(lab: Lab) -> None:
-    folder = Folder(lab=lab, name="large")
-    rows = "".join(f"{number},x\n" for number in range(1_200_000))
-    folder.put("1.csv.gz", gzip.compress(f"{rows}seven,x\n".encode(), 1))
-    for number in range(40):  # some are in its batch
-        folder.put(f"2-{number}.csv", f"{2_000_000 + number},x\n")
-    lab.create("large", folder.source(format="CSV", isContinuous=True), KEYS, settings=HASTY)
-    lab.reach("large", "Running", files_loaded=40, files_failed=1)
-    found, ids = lab.counts("large")
-    assert found == ids
-    assert lab["a"].query("SELECT count() FROM large WHERE id >= 2000000") == "40"
+def test_a_backlog_of_small_files_needs_few_inserts(lab: Lab) -> None:
+    folder = Folder(lab=lab, name="backlog")
+    folder.add(*(f"{number}.json" for number in range(300)), rows=1)
+    lab.create("backlog", folder.source(), KEYS)
+    lab.reach("backlog", "Completed", files_loaded=300)
+    assert lab.counts("backlog") == (300, 300)
+    blocks = "SELECT max(max_block_number) + 1 FROM system.parts WHERE table = 'backlog'"
+    assert lab["a"].query(blocks) == "3"
 
 
 def test_a_continuous_pipe_keeps_its_position(lab: Lab) -> None:
@@ -127,40 +113,15 @@ def test_a_continuous_pipe_keeps_its_position(lab: Lab) -> None:
     assert lab.local_tables("c") == []
 
 
-def test_files_of_a_killed_replica_arrive_once(lab: Lab) -> None:
-    name = "held"
-    folder = Folder(lab=lab, name=name)
-    folder.add(*(f"{number:02}.json" for number in range(12)))
-    lab["a"].query(f"CREATE TABLE {name} (id UInt64, text String) ORDER BY id")
-    slow = f"SELECT sleep(if(getMacro('replica') = 'b', 3, 0)) AS n FROM {name}"
-    lab["a"].query(f"CREATE MATERIALIZED VIEW {name}_slow ENGINE = Null AS {slow}")
-    lab.set_pod("a", serving=False)
-    lab.create(name, folder.source(), KEYS)
-    locks = f"{Names(lab.pipe(name)).keeper_path}/processing"
-    with keeper_session(lab.warehouse.keeper.address) as keeper:
-        lab.until(lambda: keeper.children(locks), "b holds files")
-        lab.kill("b")
-        assert keeper.children(locks)
-    lab.set_pod("a")
-    lab["b"].start()  # with the rows that only it has
-    assert lab.await_ids(name, folder.rows) == folder.rows
-
-
 def test_a_failing_view_stops_the_pipe_and_neither_repeats_nor_skips_a_row(lab: Lab) -> None:
     folder = Folder(lab=lab, name="shown")
     folder.add("1.json", "2.json")
     lab["a"].query("CREATE TABLE shown (id UInt64, text String) ORDER BY id")
     failing = "SELECT throwIf(id = 1) AS n FROM shown"
     lab["a"].query(f"CREATE MATERIALIZED VIEW bad ORDER BY n AS {failing}")
-    with (
-        lab.lock
-    ):  # the controller is late, so there are more attempts than the server allows by default
-        lab.create("shown", folder.source(isContinuous=True), KEYS, settings=HASTY)
-        lab.reconcile("shown")
-        error = f"{lab.pipe('shown').key}__queue): Failed to process"
-        lab.until(lambda: sum(lab[rid].log().count(error) for rid in "ab") > 14, "many attempts")
-        folder.add(*(f"later{number}.json" for number in range(40)), rows=1)
+    lab.create("shown", folder.source(isContinuous=True), KEYS, settings=HASTY)
     assert "view default.bad fails" in lab.reach("shown", "Failed").message
+    folder.add(*(f"later{number}.json" for number in range(40)), rows=1)
     lab["a"].query("DROP TABLE bad")
     lab.start("shown")
     assert lab.await_ids("shown", folder.rows) == folder.rows
@@ -175,7 +136,8 @@ def test_files_wait_while_a_column_or_the_table_has_another_name(lab: Lab) -> No
     with lab.lock:  # the file is there before the controller looks
         lab["a"].query("ALTER TABLE moved RENAME COLUMN text TO body")
         folder.add("2.json")
-        lab.until(lambda: any("of the pipe: while" in lab[r].log() for r in "ab"), "an error")
+        [loader] = lab.bucket_driver.loaders.values()
+        lab.until(lambda: loader.attempts, "an error")
     assert lab.reach("moved", "Failed").reason == "NoColumn"
     lab["a"].query("ALTER TABLE moved RENAME COLUMN body TO text")
     lab.start("moved")

@@ -9,7 +9,7 @@ import pytest
 from clickhouse_byoc.contract.names import NAMESPACE
 from clickhouse_byoc.controller.cluster import Key
 from clickhouse_byoc.controller.kubernetes.client import PIPE
-from clickhouse_byoc.controller.pipes import bucket
+from clickhouse_byoc.controller.pipes import file_loader
 from clickhouse_byoc.controller.reconcile.pipe import reconcile_pipe
 from clickhouse_byoc.warehouses.pipes.fields import REQUIRED_NOTE
 from tests.ingestion.pipes.bucket_pipes import (
@@ -20,7 +20,6 @@ from tests.ingestion.pipes.bucket_pipes import (
     frequent_listings,  # noqa: F401 - a fixture
     plain_table,
     put_row,
-    short_pauses,  # noqa: F401 - a fixture
 )
 from tests.ingestion.pipes.files import KEYS, Folder
 from tests.ingestion.pipes.inferred_tables import create_inferred, rows
@@ -106,7 +105,8 @@ def test_a_pipe_of_an_earlier_release_requires_fields_once_it_is_retried(lab: La
 
 
 def test_counts_have_the_time_of_their_listing(lab: Lab, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(bucket, "LISTING_INTERVAL", timedelta(hours=1))
+    monkeypatch.setattr(file_loader, "LISTING_INTERVAL", timedelta(hours=1))
+    monkeypatch.setattr(file_loader, "MIN_PAUSE_S", 3600)
     lab.create("slow", Folder(lab=lab, name="slow").source(isContinuous=True), KEYS)
     listed_at = lab.reach("slow", "Running", files_loaded=0).measured_at
     assert listed_at is not None
@@ -115,6 +115,11 @@ def test_counts_have_the_time_of_their_listing(lab: Lab, monkeypatch: pytest.Mon
         reconcile_pipe(Key(NAMESPACE, "slow"), lab.stage.world)
         assert lab.pipe("slow").status.measured_at == listed_at
         lab.stage.kube.now = listed_at + timedelta(hours=2)
+        reconcile_pipe(Key(NAMESPACE, "slow"), lab.stage.world)
+        [loader] = lab.bucket_driver.loaders.values()
+        before = loader.listing
+        loader.done.put(None)  # ends the pause
+        lab.until(lambda: loader.listing is not before, "the next listing")
         reconcile_pipe(Key(NAMESPACE, "slow"), lab.stage.world)
         assert lab.pipe("slow").status.measured_at == listed_at + timedelta(hours=2)
 

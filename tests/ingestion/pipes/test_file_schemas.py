@@ -1,4 +1,4 @@
-"""The fields of every loaded file are compared with those that the pipe reads."""
+"""The fields of every file are compared with those that the pipe reads."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ import gzip
 
 import pytest
 
-from clickhouse_byoc.contract.pipes.status import IGNORED_NOTE, UNCHECKED_NOTE
+from clickhouse_byoc.contract.pipes.status import IGNORED_NOTE
 from clickhouse_byoc.warehouses.pipes import file_schemas
 from tests.ingestion.pipes.bucket_pipes import (
     HASTY,
@@ -15,7 +15,6 @@ from tests.ingestion.pipes.bucket_pipes import (
     errors_in,
     frequent_listings,  # noqa: F401 - a fixture
     put_row,
-    short_pauses,  # noqa: F401 - a fixture
 )
 from tests.ingestion.pipes.commands import byoc
 from tests.ingestion.pipes.files import KEYS, Folder
@@ -58,7 +57,8 @@ def test_avro_integers_arrive_exactly_or_their_file_is_bad(lab: Lab) -> None:
     put_row(folder, "Avro", "late-key", "7 AS id, 1 AS price, 1.5 AS key, [1] AS parts")
     errors = errors_in(lab.reach("exact", "Running", files_loaded=2, files_failed=5))
     assert "cannot hold 0.5" in errors["late-cents"]
-    assert "was loaded, but the Avro type double" in errors["late-key"]
+    assert "cannot hold 1.5" in errors["late-key"]
+    assert len(rows(lab, "exact")) == 2
     folder.bucket.delete(["exact/late-key"])
     lab.reach("exact", "Running", files_loaded=2, files_failed=4)
 
@@ -77,12 +77,14 @@ def test_avro_files_that_only_the_controller_can_judge_are_named(lab: Lab) -> No
     errors = errors_in(lab.reach("judged", "Failed", files_loaded=1, files_failed=4))
     assert "lacks the field tags" in errors["labels"]
     assert "timestamp-micros" in errors["micros"]
+    assert rows(lab, "judged", "id") == ["1"]
 
 
 def test_a_header_that_lacks_a_nullable_enum_is_named_until_it_has_a_default(lab: Lab) -> None:
     files = {"a": "'x' AS kind", "b": "'x' AS sort"}
     load(lab, "kinds", "CSVWithNames", ["kind Nullable(Enum8('x' = 1))"], files)
     assert "lacks the field kind" in errors_in(lab.reach("kinds", "Failed", files_failed=1))["b"]
+    assert rows(lab, "kinds") == ["1|x"]
     lab["a"].query("ALTER TABLE kinds MODIFY COLUMN kind DEFAULT NULL", alter_sync=2)
     lab.start("kinds")
     lab.reach("kinds", "Completed", files_loaded=2)
@@ -104,14 +106,15 @@ def test_a_field_without_a_column_is_named_with_its_file(
     assert f"coupon {name}/b" in shown
 
 
-def test_a_pipe_is_not_completed_until_its_files_are_checked(
+def test_a_file_waits_until_its_fields_are_checked(
     lab: Lab, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     with monkeypatch.context() as broken:
         broken.setattr(file_schemas, "schema_query", lambda *_: "SELECT throwIf(1, 'no answer')")
         load(lab, "unknown", "Parquet", ["price UInt8"], {"a": "1 AS price, 1 AS more"})
-        status = lab.reach("unknown", "Degraded", files_loaded=1)
-    assert (status.reason, status.notes[UNCHECKED_NOTE]) == ("FileNotChecked", "1")
+        status = lab.reach("unknown", "Degraded", files_loaded=0, files_waiting=1)
+        assert lab.counts("unknown") == (0, 0)
+    assert "the fields of unknown/a could not be read" in status.message
     assert lab.reach("unknown", "Completed").notes[IGNORED_NOTE] == "more"
 
 
@@ -129,4 +132,5 @@ def test_compressed_files_and_unusual_keys_are_read_once_without_a_listing(lab: 
     )
     lab["a"].query("SYSTEM FLUSH LOGS")
     lab["b"].query("SYSTEM FLUSH LOGS")
-    assert sorted(lab[rid].query(cost).split() for rid in "ab") == [["0", "0"], ["4", "0"]]
+    found = [list(map(int, lab[rid].query(cost).split())) for rid in "ab"]
+    assert list(map(sum, zip(*found, strict=True))) == [4, 0]

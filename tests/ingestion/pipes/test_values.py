@@ -9,8 +9,6 @@ import pytest
 
 from clickhouse_byoc.contract.pipes.status import IGNORED_NOTE
 from clickhouse_byoc.operations.pipes.rejected import retry_messages
-from clickhouse_byoc.warehouses.pipes import fields
-from clickhouse_byoc.warehouses.pipes.tables import QUEUE, Names
 from tests.ingestion.pipes import fake_registry
 from tests.ingestion.pipes.broker import PLAINTEXT, Broker
 from tests.ingestion.pipes.bucket_pipes import HASTY, NO_DEDUPLICATION
@@ -97,24 +95,6 @@ def test_fields_in_paths_arrive(lab: Lab, file_format: str) -> None:
     lab["a"].query(f"SYSTEM SYNC REPLICA {name}")
     found = lab["a"].query(f"SELECT dt, country, kind FROM {name} ORDER BY dt")
     assert found.split() == ["2026-01-05", "DE", name, "2026-01-06", "F/R", name]
-
-
-def test_a_pipe_of_an_earlier_release_keeps_its_position(lab: Lab, monkeypatch) -> None:
-    """Its queue read the types of the table."""
-    folder = Folder(lab=lab, name="earlier")
-    folder.add("1.json")
-    lab["a"].query(
-        f"CREATE TABLE earlier (id UInt64, text String) ORDER BY id SETTINGS {NO_DEDUPLICATION}"
-    )
-    with monkeypatch.context() as earlier:
-        earlier.setattr(fields.Layout, "field_for", lambda _, __, *own: fields.plain_field(*own))
-        lab.create("earlier", folder.source(isContinuous=True), KEYS, settings=HASTY, strict=False)
-        lab.reach("earlier", "Running", files_loaded=1)
-    queue = Names(lab.pipe("earlier")).local(QUEUE)
-    read_as = f"SELECT any(type) FROM system.columns WHERE table = '{queue}'"
-    lab.until(lambda: {lab[r].query(read_as) for r in "ab"} == {"Nullable(String)"}, "new queues")
-    folder.put("2.json", '{"id": 10, "text": null}')
-    assert lab.await_ids("earlier", 11) == 11
 
 
 def test_rejected_messages_are_loaded_once_after_the_repair(lab: Lab, broker: Broker) -> None:
