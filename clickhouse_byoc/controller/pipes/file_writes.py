@@ -5,12 +5,11 @@ from dataclasses import dataclass
 
 from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.contract.pipes.model import Pipe
-from clickhouse_byoc.controller.clickhouse.sql_client import RejectedError, Row
+from clickhouse_byoc.controller.clickhouse.sql_client import RejectedError
 from clickhouse_byoc.controller.pipes.file_checks import Checked, unchanged_files
 from clickhouse_byoc.controller.pipes.ledger import Ledger
 from clickhouse_byoc.controller.pipes.session import Session
 from clickhouse_byoc.controller.pipes.source import PipeRefusedError
-from clickhouse_byoc.sql.references import Key
 from clickhouse_byoc.warehouses.pipes import loads, targets
 from clickhouse_byoc.warehouses.pipes.failures import MAY_BE_LOADED
 from clickhouse_byoc.warehouses.pipes.fields import LONG_NOTE, SPARSE_NOTE, Layout, Settings
@@ -94,34 +93,12 @@ class FileWriter:
 def prepare_targets(session: Session, pipe: Pipe) -> list[str]:
     """Gives a deduplication window to each table that gets rows of the pipe. Returns the folders of
     their hashes in Keeper."""
-    replicated: list[Key] = []
-    for (database, name), table in find_targets(session, pipe).items():
-        cannot = f"table {database}.{name} would keep rows twice after an interrupted load"
-        if targets.is_replicated(table):
-            replicated.append((database, name))
-        elif table["engine"] in targets.HARMLESS_ENGINES:
-            continue
-        else:
-            advice = "Use a table of the MergeTree family, or load from a separate table"
-            message = f"{cannot}: its engine {table['engine']} does not deduplicate. {advice}"
-            raise PipeRefusedError("NoDeduplication", message)
-        if statement := targets.widening_statement(table):
-            for row in session.rows(targets.SKIPPING_USERS):
-                raise PipeRefusedError(
-                    "NoDeduplication",
-                    f"{cannot}. A larger window would also skip equal inserts of {row['name']},"
-                    f" which has deduplicate_insert = 'enable'. To accept that, run {statement}",
-                )
+    found = targets.find_targets(session.rows, pipe.destination)
+    if obstacle := targets.find_obstacle(session.rows, found):
+        raise PipeRefusedError("NoDeduplication", obstacle)
+    replicated = [key for key, table in found.items() if targets.is_replicated(table)]
+    for key in replicated:
+        if statement := targets.widening_statement(found[key]):
             session.run(statement)
     rows = session.rows(targets.keeper_paths_query(replicated)) if replicated else []
     return [f"{row['zookeeper_path']}/{name}" for row in rows for name in targets.HASH_FOLDERS]
-
-
-def find_targets(session: Session, pipe: Pipe) -> dict[Key, Row]:
-    found: dict[Key, Row] = {}
-    wanted = {(pipe.destination.database, pipe.destination.table)}
-    while wanted:
-        rows = session.rows(targets.tables_query(wanted))
-        found |= {(row["database"], row["name"]): row for row in rows}
-        wanted = {key for row in rows for key in targets.fed_by(row)} - found.keys()
-    return found

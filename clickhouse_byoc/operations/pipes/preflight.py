@@ -13,7 +13,7 @@ from clickhouse_byoc.contract.pipes.sources import BucketSource, KafkaSource
 from clickhouse_byoc.errors import InvalidRequestError
 from clickhouse_byoc.operations.pipes.discovery import ATTEMPTS, Replica, add_collection
 from clickhouse_byoc.operations.pipes.postgres import check_database
-from clickhouse_byoc.warehouses.pipes import connection, kafka, samples, tables, trials
+from clickhouse_byoc.warehouses.pipes import connection, kafka, samples, tables, targets, trials
 from clickhouse_byoc.warehouses.pipes.fields import format_settings
 from clickhouse_byoc.warehouses.server.statements import sync_database
 
@@ -73,6 +73,9 @@ def check_table(replica: Replica, draft: Pipe) -> None:
 def check_bucket(
     replica: Replica, draft: Pipe, source: BucketSource, afterwards: ExitStack
 ) -> None:
+    receiving = targets.find_targets(replica.rows, draft.destination)
+    if obstacle := targets.find_obstacle(replica.rows, receiving):
+        raise InvalidRequestError(f"The pipe cannot load each file once: {obstacle}.")
     values = connection.bucket_connection(source, replica.credentials, replica.external_id)
     add_collection(replica, draft, values, afterwards)
     if not replica.rows(trials.first_file_query(draft)):

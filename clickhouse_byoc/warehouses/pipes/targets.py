@@ -1,13 +1,18 @@
 """The tables that get the rows of a bucket pipe. Each has to recognize a block that it has."""
 
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any
 
+from clickhouse_byoc.contract.pipes.model import Destination
 from clickhouse_byoc.sql.references import Key
 from clickhouse_byoc.warehouses.server.sharing_statements import table_in
 from clickhouse_byoc.warehouses.server.statements import literal
 from clickhouse_byoc.warehouses.server.view_sources import read_query
+
+Row = Mapping[str, Any]
+Read = Callable[[str], Sequence[Row]]
+"""Returns the rows of a query."""
 
 WINDOWS = {
     "replicated_deduplication_window": (1000, 10_000),
@@ -22,6 +27,34 @@ SELECT coalesce(user_name, role_name, profile_name) AS name FROM system.settings
 WHERE setting_name = 'deduplicate_insert' AND value = 'enable' AND name != 'internal' LIMIT 1
 """
 """Selects a user, role or profile for which a window would begin to skip equal inserts."""
+
+
+def find_targets(read: Read, place: Destination) -> dict[Key, Row]:
+    """Returns the destination, and all that its rows reach through materialized views."""
+    found: dict[Key, Row] = {}
+    wanted = {(place.database, place.table)}
+    while wanted:
+        rows = read(tables_query(wanted))
+        found |= {(row["database"], row["name"]): row for row in rows}
+        wanted = {key for row in rows for key in fed_by(row)} - found.keys()
+    return found
+
+
+def find_obstacle(read: Read, tables: Mapping[Key, Row]) -> str:
+    """Returns why one of the tables cannot be made to deduplicate; empty if all can."""
+    for (database, name), table in tables.items():
+        cannot = f"table {database}.{name} would keep rows twice after an interrupted load"
+        if table["engine"] in HARMLESS_ENGINES:
+            continue
+        if not is_replicated(table):
+            advice = "Use a table of the MergeTree family, or load from a separate table"
+            return f"{cannot}: its engine {table['engine']} does not deduplicate. {advice}"
+        if (statement := widening_statement(table)) and (users := read(SKIPPING_USERS)):
+            return (
+                f"{cannot}. A larger window would also skip equal inserts of {users[0]['name']},"
+                f" which has deduplicate_insert = 'enable'. To accept that, run {statement}"
+            )
+    return ""
 
 
 def tables_query(keys: Iterable[Key]) -> str:

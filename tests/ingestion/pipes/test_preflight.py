@@ -45,6 +45,14 @@ def test_a_destination_that_takes_no_rows(lab: Lab, destination: Document, words
     assert words in refusal(lab, source, destination=destination)
 
 
+def test_a_view_must_not_feed_a_table_that_would_keep_rows_twice(lab: Lab) -> None:
+    source = Folder(lab=lab, name="tried").source(isContinuous=True)
+    lab["b"].query("CREATE TABLE tried_fed (id UInt64, text String) ORDER BY id")
+    assert refusal(lab, source, destination={"table": "tried_fed"}) == ""
+    lab["b"].query("CREATE MATERIALIZED VIEW tried_copy ENGINE = Memory AS SELECT * FROM tried_fed")
+    assert "Memory does not deduplicate" in refusal(lab, source, destination={"table": "tried_fed"})
+
+
 def test_keys_and_options_are_tried(lab: Lab) -> None:
     source = Folder(lab=lab, name="tried").source(isContinuous=True)
     table = {"sortingKey": ["id", "lower(text)"], "partitionBy": "id % 2"}
