@@ -145,3 +145,14 @@ def test_a_renamed_column_and_an_overwritten_file_are_named(lab: Lab, file_forma
     folder.put("a", written_as(lab, file_format, "SELECT 3 AS id, 'x' AS text"))
     assert lab.reach(name, "Running", files_overwritten=1).overwritten_files == (f"{name}/a",)
     lab.delete(name)
+
+
+def test_a_bad_first_file_and_semicolons_do_not_block_a_new_pipe(lab: Lab) -> None:
+    folder = Blobs(lab=lab, name="mixed")
+    folder.put("a.csv", "key;word\n1;x;surplus\n")
+    folder.put("b ü.csv", "id;text\n2;y\n")
+    spec = {"service": "main", "source": folder.source(format="CSVWithNames")}
+    spec["destination"] = {"table": "mixed"}
+    draft = pipe_from({"metadata": {"name": "draft", "uid": "5"}, "spec": spec})
+    with lab.replica(with_key(lab)) as replica:
+        assert [each.name for each in destination_columns(replica, draft)] == ["id", "text"]

@@ -18,6 +18,7 @@ from tests.ingestion.pipes.lab import COLUMNS, Lab
 from tests.ingestion.pipes.topics import Topic
 
 LOGIN = {"username": USER, "password": PASSWORD}
+QUEUES = "system.kafka_consumers WHERE endsWith(table, '__queue')"
 
 
 def new_topic(lab: Lab, broker: Broker, name: str, messages: int = 100) -> Topic:
@@ -46,7 +47,7 @@ def test_each_message_arrives_once_while_replicas_change(lab: Lab, broker: Broke
         lab.reach("steady", "Running")
         assert lab.local_tables("b") == lab.local_tables("c") == []
         lab.set_pod("b")
-        assigned = "SELECT sum(length(assignments.topic)) FROM system.kafka_consumers"
+        assigned = f"SELECT sum(length(assignments.topic)) FROM {QUEUES}"
         lab.until(lambda: lab["b"].query(assigned) == "2", "b has half of the partitions")
         lab.set_pod("a", serving=False)
         lab.until(lambda: not lab.local_tables("a"), "a has stopped reading")
@@ -68,7 +69,7 @@ def test_no_message_is_lost_with_a_killed_replica(lab: Lab, broker: Broker) -> N
     lab.create("killed", topic.source())
     with topic.producing():
         lab.reach("killed", "Running", replicas=2)
-        read = "SELECT sum(num_messages_read) FROM system.kafka_consumers"
+        read = f"SELECT sum(num_messages_read) FROM {QUEUES}"
         lab.until(lambda: int(lab["b"].query(read)), "b reads")
         lab.kill("b")
         lab["b"].start()
