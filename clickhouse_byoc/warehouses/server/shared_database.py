@@ -95,7 +95,7 @@ EARLIER_DEFAULTS = {
     "kill_throw_if_noop": Setting(0, since=(26, 11)),
 }
 """Only a server that is known to have these gets them. `compatibility` covers the others."""
-RELOADED_REVISION = "2"
+RELOADED_REVISION = "3"
 """Running replicas get the groups above without being replaced. Raise this with each change."""
 
 TABLE_SETTINGS = {

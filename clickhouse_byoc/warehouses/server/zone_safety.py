@@ -2,7 +2,6 @@
 
 from collections.abc import Mapping
 from dataclasses import replace
-from datetime import timedelta
 from typing import Any
 
 from clickhouse_byoc.contract.limits import INSERT_QUORUM, ZONES
@@ -10,8 +9,10 @@ from clickhouse_byoc.contract.model import Service, Warehouse
 from clickhouse_byoc.contract.names import SERVICE_LABEL, SPEC_HASH_LABEL
 from clickhouse_byoc.warehouses.server.xml_document import Node
 
-QUORUM_TIMEOUT = timedelta(seconds=60)
-"""This is shorter than the 120 seconds for which a client waits for an asynchronous insert."""
+QUORUM_TIMEOUT_MS = 40_000
+"""A waiting insert holds its part, which cannot return meanwhile if it has been set aside."""
+DEFINED_TIMEOUT_MS = 60_000
+"""No server gets this value. It is in the hash of stored replicas, so a change replaces them."""
 AWAITS_NEW_TABLES = "database_replicated_enforce_synchronous_settings"
 """Otherwise CREATE TABLE returns before the other replicas have started the table. An insert then
 finds too few of them, or they copy its part without confirming it."""
@@ -35,7 +36,7 @@ def quorum_settings(service: Service, *, reloaded: bool) -> dict[str, Node]:
         return {}
     return {
         "insert_quorum": quorum_of(service),
-        "insert_quorum_timeout": QUORUM_TIMEOUT // timedelta(milliseconds=1),
+        "insert_quorum_timeout": QUORUM_TIMEOUT_MS if reloaded else DEFINED_TIMEOUT_MS,
         **({"wait_for_async_insert": True} if service.zone_safe_inserts else {}),
         **({AWAITS_NEW_TABLES: True} if reloaded else {}),
     }
