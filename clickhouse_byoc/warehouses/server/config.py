@@ -227,6 +227,8 @@ def resources(size: Size, *, for_hash: bool = False) -> Mapping[str, Node]:
     from the node."""
     memory = size.memory_bytes
     min_fetches = FORMER_MIN_FETCH_POOL if for_hash else MIN_FETCH_POOL
+    # A Kafka pipe has two consumers. The hash keeps the former pool, so no replica is replaced.
+    consumers = 1 if for_hash else 2
     return {
         "max_server_memory_usage": memory * 9 // 10,
         "mark_cache_size": memory // 20,
@@ -245,7 +247,7 @@ def resources(size: Size, *, for_hash: bool = False) -> Mapping[str, Node]:
         "background_move_pool_size": 2,
         "background_common_pool_size": max(4, size.cpus),
         "background_schedule_pool_size": max(16, 8 * size.cpus),
-        "background_message_broker_schedule_pool_size": max(4, size.cpus),
+        "background_message_broker_schedule_pool_size": consumers * max(4, size.cpus),
         "background_distributed_schedule_pool_size": max(4, size.cpus),
         "background_buffer_flush_schedule_pool_size": 4,
         "max_thread_pool_size": 2000 + 500 * size.cpus,
