@@ -68,7 +68,7 @@ def compare_bucket(lab: Lab, megabytes: int, runs: int) -> None:
     files = f"('{url}', {login}, 'JSONEachRow')"
 
     def select(table: str) -> None:
-        lab["a"].query(f"INSERT INTO {table} SELECT * FROM s3{files}")
+        lab["a"].query(f"INSERT INTO {table} SELECT * FROM s3{files}", max_download_threads=1)
 
     engine = f"S3Queue{files} SETTINGS mode = 'unordered'"
     loads = {

@@ -6,6 +6,7 @@ from dataclasses import replace
 import pytest
 
 from clickhouse_byoc.contract.warehouse_spec import Disk
+from clickhouse_byoc.warehouses.pipes.loads import EXACT_BLOCKS
 from clickhouse_byoc.warehouses.server.shared_database import PINNED_SETTINGS
 from tests.clickhouse.processes import QueryError
 from tests.versions.engines import REFERENCE, RELEASES, Engine, started
@@ -33,7 +34,7 @@ UNION ALL SELECT arrayJoin([table, name]) FROM system.columns
 WHERE database = 'system' AND NOT endsWith(table, '_log')
 SETTINGS system_events_show_zero_values = 1
 """
-ONLY_WHERE_KNOWN = {*PINNED_SETTINGS, "is_wildcard", "default_format"}
+ONLY_WHERE_KNOWN = {*PINNED_SETTINGS, EXACT_BLOCKS, "is_wildcard", "default_format"}
 """The product uses these only with releases that have them. The last is a parameter of HTTP."""
 
 

@@ -143,9 +143,9 @@ class FileChecker:
             query = loads.rows_query(layout, self.digest, files)
             statement = loads.insert_statement(layout, loads.TRIAL, query)
             return self.session.run(statement, {**settings, **loads.NO_SQUASHING})
-        settings |= {**loads.ONE_BLOCK, "max_memory_usage": self.stage_bytes}
+        settings["max_memory_usage"] = self.stage_bytes
         staged = self.session.run(loads.create_stage(layout, self.digest, files), settings)
-        self.session.run(loads.insert_statement(layout, loads.TRIAL), loads.NO_SQUASHING)
+        self.session.run(loads.try_stage(layout), loads.NO_SQUASHING)
         return staged
 
     def learn_omissions(self, file: File, layout: Layout, error: str) -> bool:

@@ -84,7 +84,7 @@ class FileWriter:
         try:
             if restage and not load.blocks:
                 stage = loads.create_stage(layout, self.digest, load.files)
-                self.session.run(stage, {**settings, **loads.ONE_BLOCK})
+                self.session.run(stage, settings)
             return self.session.run(statement, {**settings, **load.settings})[0]
         except RejectedError as error:
             raise InsertError(str(error)) from error

@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 from functools import cached_property
 
 from clickhouse_byoc.common.cluster_error import ClusterError
+from clickhouse_byoc.contract.pipes.sources import SourceKind
 from clickhouse_byoc.controller.clickhouse.sql_client import RejectedError, Row, Sql, SqlError
 from clickhouse_byoc.controller.cluster import Login, Peer
 from clickhouse_byoc.controller.pipes.source import PipeRefusedError, Site, StepPendingError
@@ -49,6 +50,8 @@ class QueueTables:
         text = repr((parts, pipe.restart_token, sorted(self.site.credentials.items())))
         text += pipe.status.notes.get(START_NOTE, "")
         text += tables.SCHEMAS if message_schemas.is_recorded(pipe) else ""
+        # The collections of earlier releases have a format, which queries cannot always override.
+        text += "any format" if pipe.kind is SourceKind.BUCKET else ""
         key = self.login.password.encode()
         return hmac.new(key, text.encode(), hashlib.sha256).hexdigest()[:10]
 

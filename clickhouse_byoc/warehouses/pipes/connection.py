@@ -35,8 +35,9 @@ NAMES = (Credential.USERNAME, Credential.REGISTRY_USERNAME)
 def bucket_connection(
     source: BucketSource, credentials: Mapping[str, str], external_id: str
 ) -> dict[str, str]:
-    """Always sets an identity, because the server's own can read every warehouse."""
-    files = {"format": source.format, "compression_method": source.compression}
+    """Always sets an identity, because the server's own can read every warehouse. Each query names
+    its format: from 26.11, overriding a key needs the privilege to see the credentials."""
+    files = {"compression_method": source.compression}
     if source.is_blob_storage:
         container, _, path = as_pattern(source.url).removeprefix(BLOB_SCHEME).partition("/")
         account = credentials.get(Credential.CONNECTION_STRING, "").strip()
@@ -107,11 +108,8 @@ def registry_query_settings(
 
 
 def create_collection(name: str, values: Mapping[str, str]) -> str:
-    """A query cannot send the credentials to another address. A listing has its own format."""
-    pairs = (
-        f"{identifier(key)} = {literal(text)} {'' if key == 'format' else 'NOT '}OVERRIDABLE"
-        for key, text in values.items()
-    )
+    """A query cannot send the credentials to another address."""
+    pairs = (f"{identifier(key)} = {literal(text)} NOT OVERRIDABLE" for key, text in values.items())
     return f"CREATE NAMED COLLECTION IF NOT EXISTS {identifier(name)} AS {', '.join(pairs)}"
 
 

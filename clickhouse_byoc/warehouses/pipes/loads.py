@@ -37,6 +37,7 @@ READING: Settings = {
     "max_expanded_ast_elements": 10**8,
 }
 WRITING: Settings = {
+    "deduplicate_insert": "enable",
     "deduplicate_insert_select": "enable_even_for_bad_queries",
     "deduplicate_blocks_in_dependent_materialized_views": 1,
     "max_insert_threads": 1,
@@ -53,8 +54,12 @@ WRITING: Settings = {
     "group_by_two_level_threshold_bytes": 0,
     "max_partitions_per_insert_block": 1000,
 }
-ONE_BLOCK: Settings = {"min_insert_block_size_rows": NO_LIMIT, "min_insert_block_size_bytes": 0}
-"""The stage holds one block, however many files and threads have filled it."""
+ONE_BLOCK: Settings = {
+    "min_insert_block_size_rows": NO_LIMIT,
+    "max_threads": 1,
+    "max_bytes_before_external_sort": 0,
+    "max_bytes_ratio_before_external_sort": 0,
+}
 NO_SQUASHING: Settings = {"min_insert_block_size_rows": 0, "min_insert_block_size_bytes": 0}
 
 
@@ -85,7 +90,7 @@ class Load:
 
     @property
     def settings(self) -> Settings:
-        return {**WRITING, **self.blocks, "insert_deduplication_token": self.token}
+        return {**WRITING, **(self.blocks or ONE_BLOCK), "insert_deduplication_token": self.token}
 
     def as_checked(self, pipe: Pipe) -> Pipe:
         status = replace(pipe.status, notes=self.notes)
@@ -130,7 +135,8 @@ def format_of(layout: Layout) -> dict[str, str | int]:
 
 
 def rows_query(layout: Layout, digest: str, files: Sequence[File]) -> str:
-    """Selects the rows of the files. It fails at a bad record, and at another version of a file."""
+    """Selects the rows of the files. It fails at a bad record, and at another version of a file.
+    Without the CAST, 26.3 would also test the empty value of a LowCardinality dictionary."""
     pipe, etags = layout.pipe, ", ".join(literal(each.etag) for each in files) or "''"
     read = "".join(f"{identifier(each.name)}, " for each in layout.read)
     named = f"concat('{BAD_RECORD} ', hex(source._path), ' ', hex(left({PROBLEM}, 400)))"
@@ -140,9 +146,9 @@ WITH {layout.aliases} SELECT {", ".join(layout.values)} FROM (
         SELECT {read}replaceRegexpOne(_path, '^[^/]*/', '') AS _pipe_key,
             _file, _size, _time, {ETAG} AS _pipe_etag
         FROM {function_name(pipe)}({identifier(Names(pipe).collection(digest))},
-            structure = {literal(layout.structure)})
+            format = {literal(layout.format)}, structure = {literal(layout.structure)})
         WHERE {is_among(files) if files else "0"})) AS source
-WHERE NOT throwIf(source._pipe_etag NOT IN ({etags}), '{CHANGED}')
+WHERE NOT throwIf(CAST(source._pipe_etag NOT IN ({etags}), 'UInt8'), '{CHANGED}')
     AND if({IS_BAD}, toUInt8(if({PROBLEM} = '', '1', {named})), 1)
 """  # noqa: S608 - the names are quoted
 
@@ -157,8 +163,13 @@ def create_trial(pipe: Pipe) -> str:
     return f"CREATE TEMPORARY TABLE {TRIAL} AS {Names(pipe).destination} ENGINE = Null"
 
 
+def try_stage(layout: Layout) -> str:
+    return insert_statement(layout, TRIAL, f"SELECT * FROM {STAGE}")  # noqa: S608 - a constant
+
+
 def insert_statement(layout: Layout, table: str, rows: str = "") -> str:
-    """Without a query for the rows, they come from the stage."""
-    rows = rows or f"SELECT * FROM {STAGE}"  # noqa: S608 - a constant
+    """Without a query for the rows, they come from the stage. Its pieces vary with the threads that
+    have filled it, and a block's hash has their number, so a sort joins them."""
+    rows = rows or f"SELECT * FROM {STAGE} ORDER BY rowNumberInAllBlocks()"  # noqa: S608 - a constant
     columns = ", ".join(identifier(each.column.name) for each in layout.fields)
     return f"INSERT INTO {table} ({columns}) {rows}"

@@ -6,7 +6,7 @@ from dataclasses import replace
 from urllib.parse import quote, unquote, urlsplit
 
 from clickhouse_byoc.contract.pipes.model import Pipe
-from clickhouse_byoc.contract.pipes.sources import KafkaSource
+from clickhouse_byoc.contract.pipes.sources import BucketSource, KafkaSource
 from clickhouse_byoc.warehouses.pipes.fields import Settings
 from clickhouse_byoc.warehouses.pipes.tables import QUEUE, Names, function_name
 from clickhouse_byoc.warehouses.pipes.values import DAY_OR_MONTH
@@ -30,7 +30,9 @@ INFERENCE: Settings = {
 
 def bucket_function(pipe: Pipe, structure: str = "") -> str:
     given = f", structure = {literal(structure)}" if structure else ""
-    return f"{function_name(pipe)}({identifier(Names(pipe).collection())}{given})"
+    assert isinstance(pipe.source, BucketSource)
+    arguments = f"{identifier(Names(pipe).collection())}, format = {literal(pipe.source.format)}"
+    return f"{function_name(pipe)}({arguments}{given})"
 
 
 def paths_query(pipe: Pipe) -> str:
