@@ -43,7 +43,12 @@ from clickhouse_byoc.costs.bill import (
 )
 from clickhouse_byoc.costs.prices import Prices, read_prices
 from clickhouse_byoc.costs.savings import Saving, find_savings, total
-from clickhouse_byoc.errors import MissingPermissionError, OperationError, UnreachableError
+from clickhouse_byoc.errors import (
+    MissingPermissionError,
+    NotFoundError,
+    OperationError,
+    UnreachableError,
+)
 from clickhouse_byoc.operations.cluster import (
     BACKUP,
     CLAIM,
@@ -112,8 +117,15 @@ def read_bill(
     service: str = "",
     hours: int = DEFAULT_HOURS,
     namespace: str = NAMESPACE,
+    only: Mapping[str, str] | None = None,
 ) -> Bill:
-    """Projects the last hours to a month. The notes name anything that could not be read."""
+    """Projects the last hours to a month. The notes name anything that could not be read.
+
+    `only` limits the bill to some services and their warehouses. It maps the former to the latter.
+    """
+    services, warehouses = {"", *(only or {})}, {"", *(only or {}).values()}
+    if only is not None and (service not in services or warehouse not in warehouses):
+        raise NotFoundError(f"There is no service or warehouse {service or warehouse!r}.")
     if service:
         warehouse = warehouse_name_of(existing_object(cluster, SERVICE, service, namespace))
     elif warehouse:
@@ -133,8 +145,10 @@ def read_bill(
     use = read_use(cluster, namespace, facts, activity, notes)
     lines: dict[str, list[Line]] = defaultdict(list)
     for line in bill_lines(use, rates, prices.fee):
-        lines[line.warehouse].append(line)
-    homes = [each for each in use.warehouses if warehouse in ("", each.warehouse.name)]
+        if only is None or (line.service in services and line.warehouse in warehouses):
+            lines[line.warehouse].append(line)
+    homes = [each for each in use.warehouses if each.warehouse.name in lines]
+    homes = [each for each in homes if warehouse in ("", each.warehouse.name)]
     savings = (s for each in homes for s in find_savings(each, lines[each.warehouse.name], rates))
     chosen = lines[warehouse] if warehouse else [line for each in lines.values() for line in each]
     chosen = [line for line in chosen if service in ("", line.service)]

@@ -11,13 +11,17 @@ from clickhouse_byoc.operations.cluster import Cluster, Kind
 MAX_LISTED_NAMES = 30
 
 
+class UnknownObjectError(NotFoundError):
+    """Its remedy names the other objects, which not every caller may see."""
+
+
 def existing_object(cluster: Cluster, kind: Kind, name: str, namespace: str) -> Document:
     """Raises NotFoundError with the names of the existing objects."""
     found = cluster.find(kind, name, namespace)
     if found is None:
         existing = cluster.list(kind, namespace)
         shown = {each["metadata"]["name"]: name_of(each) for each in existing}
-        raise NotFoundError(
+        raise UnknownObjectError(
             f"There is no {kind.name.lower()} {name!r} in namespace {namespace}.",
             suggest_names(name, list(shown), shown),
         )

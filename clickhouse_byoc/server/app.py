@@ -9,6 +9,7 @@ from http import HTTPMethod
 import structlog
 from fastapi import FastAPI, Request, Response
 from fastapi.exceptions import RequestValidationError
+from starlette.concurrency import run_in_threadpool
 from starlette.exceptions import HTTPException
 
 from clickhouse_byoc.errors import OperationError
@@ -58,6 +59,7 @@ from clickhouse_byoc.server.api.services import queries as service_queries
 from clickhouse_byoc.server.api.services import scaling as service_scaling
 from clickhouse_byoc.server.api.services import settings as service_settings
 from clickhouse_byoc.server.api.services import status as service_status
+from clickhouse_byoc.server.api.visibility import without_hidden_names
 from clickhouse_byoc.server.body_limit import BodyLimit
 from clickhouse_byoc.server.console.console import create_console
 from clickhouse_byoc.server.control_plane import ControlPlane
@@ -144,7 +146,12 @@ async def no_such_operation(_: Request) -> Response:
 
 
 async def answer_error(request: Request, error: Exception) -> Response:
-    return failure(request, api_error(error))
+    refusal = api_error(error)
+    # An unknown name is only repeated. Masking it would tell a hidden one from others.
+    if refusal.problem is not Problem.NOT_FOUND and hasattr(request.state, "access"):
+        text = await run_in_threadpool(without_hidden_names, request.state.access, refusal.text)
+        refusal = ApiError(refusal.problem, text, refusal.headers)
+    return failure(request, refusal)
 
 
 def api_error(error: Exception) -> ApiError:

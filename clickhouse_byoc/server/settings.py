@@ -5,7 +5,7 @@ from __future__ import annotations
 import ipaddress
 from datetime import timedelta
 from pathlib import Path
-from typing import Any, Literal, Self
+from typing import Annotated, Any, Literal, Self
 from urllib.parse import urlsplit
 
 from pydantic import BaseModel, ConfigDict, Field, ValidationError, field_validator, model_validator
@@ -19,6 +19,7 @@ ENTRA_SHARED_TENANTS = (
     "common", "organizations", "consumers", "9188040d-6c67-4c5b-b112-36a304b66dad",
 )  # fmt: skip
 """In an issuer of Entra ID, these stand for any tenant, or for all personal accounts."""
+DOMAIN = r"^[a-z0-9-]+(\.[a-z0-9-]+)+$"
 
 
 class Section(BaseModel):
@@ -63,6 +64,9 @@ class OpenIdProvider(Section):
     trust_email_addresses: bool = False
     """Accept addresses of which the provider does not say whether they are verified. Only for an
     issuer of your own, at which only your administrators can set an address."""
+    trusted_domains: tuple[Annotated[str, Field(pattern=DOMAIN)], ...] = ()
+    """Accept addresses in these domains even if `email_verified` is false, as it is for the users
+    of a directory in Okta. Only for an issuer at which only your administrators can set one."""
 
     @field_validator("issuer")
     @classmethod
@@ -74,10 +78,12 @@ class OpenIdProvider(Section):
 
     @model_validator(mode="after")
     def trusts_only_one_tenant(self) -> Self:
-        if self.trust_email_addresses and (self.is_google or self.shared_tenant):
+        name = "trustEmailAddresses" if self.trust_email_addresses else "trustedDomains"
+        is_trusting = self.trust_email_addresses or self.trusted_domains
+        if is_trusting and (self.is_google or self.shared_tenant):
             raise ValueError(
-                f"trustEmailAddresses needs the issuer of your own tenant: anyone can have an "
-                f"account at {self.issuer}"
+                f"{name} needs the issuer of your own tenant: anyone can have an account at "
+                f"{self.issuer}"
             )
         return self
 

@@ -1,22 +1,31 @@
 from collections.abc import Iterator
 from pathlib import Path
+from uuid import uuid4
 
 import pytest
 from alembic import command
 from alembic.autogenerate import compare_metadata
 from alembic.migration import MigrationContext
-from sqlalchemy import select, text
+from sqlalchemy import delete, select, text
 
 from clickhouse_byoc.server.database.database import Database
 from clickhouse_byoc.server.database.tables import Table
+from clickhouse_byoc.server.database.tables.base import now
 from clickhouse_byoc.server.database.tables.infrastructure import (
     Infrastructure,
     InfrastructureState,
     Run,
 )
-from clickhouse_byoc.server.database.tables.organization import Activity, Key, Organization
+from clickhouse_byoc.server.database.tables.organization import (
+    Activity,
+    Invitation,
+    Key,
+    Member,
+    Organization,
+)
 from clickhouse_byoc.server.database.upgrade import configuration, upgrade
 from clickhouse_byoc.server.identity.bootstrap import add_key, bootstrap_organization
+from clickhouse_byoc.server.identity.creators import policies_by_login
 from tests.server.conftest import PASSWORD
 from tests.server.postgres import new_database
 
@@ -99,6 +108,38 @@ def test_earlier_requests_and_creators_are_read_from_the_activities(database: Da
         "second": person["email"],
         "of the command": None,
     }
+
+
+def test_the_keys_of_creators_who_are_gone_stop_at_the_upgrade(database: Database) -> None:
+    """The first administrator of Old was removed before creators were recorded."""
+    with database.write() as session:
+        acme, old = (
+            bootstrap_organization(
+                session, name=name, email=f"ada@{name}.example", person="Ada", password=PASSWORD
+            ).organization_id
+            for name in ("acme", "old")
+        )
+        add_key(session, acme, "of the command")
+        add_key(session, acme, "of another organization's member", "ada@old.example")
+        add_key(session, acme, "of a deleted key", f"key:{uuid4()}")
+        session.execute(delete(Member).where(Member.organization_id == old))
+        first = session.scalars(select(Key).where(Key.organization_id == old)).one()
+        first.name, first.created_by = "old first key", None
+        add_key(session, old, "of the old first key", f"key:{first.id}")
+        for own, creator in ((acme, "ada@acme.example"), (old, f"key:{first.id}")):
+            row = {"email": "new@home.example", "token_hash": creator, "expire_at": now()}
+            session.add(Invitation(organization_id=own, created_by=creator, **row))
+    with database.writing.begin() as connection:
+        connection.execute(text("ALTER TABLE keys DROP COLUMN is_orphaned"))
+        command.stamp(configuration(connection), "0005")
+        command.upgrade(configuration(connection), "0006")
+    with database.read() as session:
+        logins = policies_by_login(session, acme) | policies_by_login(session, old)
+        keys = session.scalars(select(Key)).all()
+        assert session.scalars(select(Invitation.organization_id)).all() == [acme]
+    working = {each.name for each in keys if f"key:{each.id}" in logins}
+    assert working == {"first key", "of the command", "of a deleted key"}
+    assert {each.name for each in keys if not each.is_orphaned} == working
 
 
 def test_a_database_without_saved_queries_keeps_its_rows(database: Database) -> None:

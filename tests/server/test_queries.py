@@ -27,8 +27,9 @@ from clickhouse_byoc.server.database.tables.infrastructure import Infrastructure
 from clickhouse_byoc.server.database.tables.organization import Key
 from clickhouse_byoc.server.database.tables.query_endpoint import QueryEndpoint
 from tests.server.conftest import Api
-from tests.server.identity.holders import new_role, policy
+from tests.server.identity.holders import new_role, policy, result
 from tests.server.identity.invitations import JOIN, invite, token_of
+from tests.server.identity.test_creators import change_roles, join, limits
 from tests.waiting import wait_for
 
 SERVICE = UUID(int=7)
@@ -180,9 +181,9 @@ def service(
     thread.join()
 
 
-def admit(api: Api, *roles: str, origins: str = "") -> None:
+def admit(api: Api, *roles: str, origins: str = "", name: str = "first key") -> None:
     with api.plane.database.write() as session:
-        [key] = session.query(Key)
+        [key] = session.query(Key).filter_by(name=name)
         session.add(
             QueryEndpoint(
                 service_id=SERVICE,
@@ -239,6 +240,43 @@ def test_a_person_needs_a_sql_permission(
     headers = {"X-Form-Token": session["formToken"]}
     answer = service.post("/run", json={"sql": "SELECT 2"}, headers=headers)
     assert (answer.status_code, upstream.users) == expected
+
+
+READS, WRITES = (200, {"sql_console_read_only"}), (200, {"sql_console_admin"})
+CREATORS = {
+    "a developer": ("Developer", None, True, WRITES),
+    "a member": ("Member", None, True, (403, set())),
+    "reads": ("Member", "sql-console-readonly", True, READS),
+    "manages endpoints": ("Member", "manage-query-api-endpoints", True, WRITES),
+    "is denied writes": ("Developer", "sql-console-admin", False, READS),
+    "is denied SQL": ("Developer", "sql-console-readonly", False, (403, set())),
+    "is denied the service": ("Developer", "view", False, (403, set())),
+}
+
+
+@pytest.mark.parametrize(("role", "right", "allow", "expected"), CREATORS.values(), ids=CREATORS)
+def test_the_creator_of_a_key_limits_its_sql(
+    api: Api,
+    service: httpx.Client,
+    upstream: Upstream,
+    role: str,
+    right: str | None,
+    allow: bool,
+    expected: tuple[int, set[str]],
+) -> None:
+    person = join(api, "grace@example.com")
+    body = {"name": "app", "roles": ["query_endpoints"]}
+    made = result(person.post(f"{api.organization}/keys", json=body))
+    admit(api, "sql_console_admin", name="app")
+    one = policy(api, on=f"instance/{SERVICE}", allow=allow)
+    if right and right.startswith("sql"):
+        new_role(api, "One", one | {"tags": {"roleV2": right}})
+    elif right:
+        new_role(api, "One", one | {"permissions": [f"control-plane:service:{right}"]})
+    limited = limits(change_roles(api, person, role, *["One"] * bool(right)))
+    answer = service.post("/run", json={"sql": "SELECT 2"}, auth=(made["keyId"], made["keySecret"]))
+    assert (answer.status_code, upstream.users) == expected
+    assert limited == ({} if expected == WRITES else {"app": "reduced"})
 
 
 REFUSED = {

@@ -39,8 +39,16 @@ def post(client, path, **body):
 token = post(ada, f"{home}/invitations", email="grace@acme.example", role="admin")["link"]
 session = post(grace, "/auth/join", token=token.partition("token=")[2], **json.loads(sys.argv[2]))
 grace.headers["X-Form-Token"] = session["formToken"]
+token = post(ada, f"{home}/invitations", email="alan@acme.example", role="admin")["link"]
+alan = TestClient(ada.app)
+left = post(alan, "/auth/join", token=token.partition("token=")[2], **json.loads(sys.argv[2]))
+alan.headers["X-Form-Token"] = left["formToken"]
+left_key = post(alan, f"{home}/keys", name="left", roles=["admin"])
+ada.delete(f"{home}/members/{left['userId']}").raise_for_status()
 Path(sys.argv[1], "made.json").write_text(json.dumps({
     "home": home,
+    "first": [first.key_id, first.key_secret],
+    "left": [left_key["keyId"], left_key["keySecret"]],
     "grace": session["userId"],
     "key": post(grace, f"{home}/keys", name="laptop", roles=["admin"]),
     "by_ada": post(ada, f"{home}/invitations", email="new@acme.example", role="admin"),
@@ -64,7 +72,13 @@ def test_keys_and_invitations_work_and_have_creators(release: Release, tmp_path:
         login = (made["key"]["keyId"], made["key"]["keySecret"])
         keys = result(client.get(f"{home}/keys", auth=login))
         creators = {each["name"]: each["createdBy"] for each in keys}
-        assert creators == {"first key": "ada@acme.example", "laptop": "grace@acme.example"}
+        assert creators == {
+            "first key": "ada@acme.example",
+            "laptop": "grace@acme.example",
+            "left": "alan@acme.example",
+        }
+        for name, status in (("first", 200), ("left", 401)):
+            assert client.get(home, auth=tuple(made[name])).status_code == status
         result(client.delete(f"{home}/members/{made['grace']}", auth=login))
         for invitation, status in (("by_grace", 404), ("by_ada", 200)):
             body = JOIN | {"token": token_of(made[invitation])}

@@ -119,6 +119,7 @@ class OnOrganization:
         )
         for permission in self.permissions:
             found.require(permission, UNNAMED_SERVICE if permission.is_of_services else None)
+        request.state.access = found
         return found
 
 
@@ -145,6 +146,7 @@ class OnService:
         for permission in self.permissions:
             found.require(permission, service_id)
         refuse_gain_by_drill(caller, service)
+        request.state.access = found
         return found
 
 

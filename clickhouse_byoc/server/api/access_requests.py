@@ -29,6 +29,7 @@ from clickhouse_byoc.server.api.describing import describe
 from clickhouse_byoc.server.api.problems import ApiError, Problem
 from clickhouse_byoc.server.api.responses import success
 from clickhouse_byoc.server.api.services.responses import INCOMPLETE
+from clickhouse_byoc.server.api.visibility import visibility_of
 from clickhouse_byoc.server.clusters.cluster_state import uid_of
 from clickhouse_byoc.server.database.tables.base import now
 from clickhouse_byoc.server.database.tables.infrastructure import Infrastructure
@@ -73,7 +74,7 @@ def requests(access: Viewer) -> Response:
     found, unreachable = [], []
     for infrastructure in access.plane.clusters.infrastructures(access.organization_id):
         try:
-            found += [document(infrastructure, e) for e in operations(access, infrastructure).all()]
+            found += [document(infrastructure, e) for e in visible_requests(access, infrastructure)]
         except OperationError:  # one cluster must not hide the requests of the others
             with access.plane.database.read() as session:
                 if takes_services(session, infrastructure.id):
@@ -119,10 +120,13 @@ def decide(
     if decision != "end":
         access.require(Permission.MANAGE)
     infrastructure = infrastructure_of(access, infrastructure_id)
-    requests_api = operations(access, infrastructure)
+    requests_api, asked = (
+        operations(access, infrastructure),
+        find_request(access, infrastructure, name),
+    )
     if decision == "approve":
         problem = "has sent this request. Ask another approver."
-        refuse_own_approval(access, [requests_api.get(name).requester], problem)
+        refuse_own_approval(access, [asked.requester], problem)
     done = getattr(requests_api, decision)(name, body.reason)
     record(access, f"access_request_{decision}", infrastructure, done)
     return success(access.request, document(infrastructure, done))
@@ -133,6 +137,7 @@ def decide(
 def credentials(access: Requester, infrastructure_id: UUID, name: str) -> Response:
     """Only for the person who asked, while the access is active."""
     infrastructure = infrastructure_of(access, infrastructure_id)
+    find_request(access, infrastructure, name)
     found = operations(access, infrastructure).credentials(name)
     sql = answers.SqlAccess.from_record(found.sql) if found.sql else None
     result = answers.AccessCredentials(
@@ -191,6 +196,26 @@ def operations(access: OrganizationAccess, infrastructure: Infrastructure) -> Ac
     return AccessRequests(cluster=cluster.acting_as(access.caller.login, groups))
 
 
+def visible_requests(
+    access: OrganizationAccess, infrastructure: Infrastructure
+) -> list[AccessRequestView]:
+    """A request has only the name of its service, so one for a deleted service may be hidden."""
+    found, visibility = operations(access, infrastructure).all(), visibility_of(access)
+    if visibility.is_complete:
+        return found
+    names = visibility.names(access.plane.clusters.state(infrastructure))
+    return [each for each in found if not each.service or each.service in names]
+
+
+def find_request(
+    access: OrganizationAccess, infrastructure: Infrastructure, name: str
+) -> AccessRequestView:
+    for each in visible_requests(access, infrastructure):
+        if each.name == name:
+            return each
+    raise ApiError(Problem.NOT_FOUND, f"There is no access request {name!r}.")
+
+
 def infrastructure_of(access: OrganizationAccess, infrastructure_id: UUID) -> Infrastructure:
     for each in access.plane.clusters.infrastructures(access.organization_id):
         if each.id == infrastructure_id:
@@ -204,7 +229,7 @@ def service_name(
     if service_id is None:
         return None
     found = access.plane.clusters.state(infrastructure).find(SERVICE, service_id)
-    if found is None or not access.may(Permission.VIEW_SERVICE, uid_of(found)):
+    if found is None or not visibility_of(access).shows(service_id):
         raise ApiError(Problem.NOT_FOUND, f"There is no service {service_id}.")
     return str(found["metadata"]["name"])
 
@@ -218,7 +243,9 @@ def record(
         "scopes": list(view.scopes),
         "duration_minutes": view.duration_seconds // 60,
     }
-    access.record(type_, infrastructure_id=infrastructure.id, after=after)
+    service = access.plane.clusters.state(infrastructure).find_by_name(SERVICE, view.service)
+    service_id = uid_of(service) if service else None
+    access.record(type_, infrastructure_id=infrastructure.id, service_id=service_id, after=after)
 
 
 def document(infrastructure: Infrastructure, view: AccessRequestView) -> answers.AccessRequest:

@@ -7,7 +7,7 @@ from typing import Annotated
 from uuid import UUID
 
 from fastapi import APIRouter, Query, Response
-from sqlalchemy import select
+from sqlalchemy import Select, select
 
 from clickhouse_byoc.server.api.access import OrganizationAccess, on_organization
 from clickhouse_byoc.server.api.answers import identity as answers
@@ -15,6 +15,7 @@ from clickhouse_byoc.server.api.describing import PAGE, describe
 from clickhouse_byoc.server.api.paging import Page, parse_cursor
 from clickhouse_byoc.server.api.problems import ApiError, Problem
 from clickhouse_byoc.server.api.responses import success
+from clickhouse_byoc.server.api.visibility import visibility_of
 from clickhouse_byoc.server.database.tables.organization import Activity
 from clickhouse_byoc.server.identity.permissions import Permission
 
@@ -35,7 +36,7 @@ def list_activities(
     cursor: str | None = None,
 ) -> Response:
     """Newest first."""
-    asked = select(Activity).where(Activity.organization_id == access.organization_id)
+    asked = visible_activities(access)
     if from_date is not None:
         asked = asked.where(Activity.created_at >= parse_start(from_date, "from_date"))
     if to_date is not None:
@@ -53,10 +54,23 @@ def list_activities(
 @describe("Get an activity", answers.Activity)
 def get_activity(access: Viewing, activity_id: str) -> Response:
     with access.plane.database.read() as session:
-        found = session.get(Activity, as_id(activity_id))
-    if found is None or found.organization_id != access.organization_id:
+        found = session.scalar(visible_activities(access).where(Activity.id == as_id(activity_id)))
+    if found is None:
         raise ApiError(Problem.NOT_FOUND, f"There is no activity {activity_id}.")
     return success(access.request, document(found))
+
+
+def visible_activities(access: OrganizationAccess) -> Select[Activity]:
+    """Earlier releases recorded the service of an access request only in the request's name."""
+    asked = select(Activity).where(Activity.organization_id == access.organization_id)
+    visibility = visibility_of(access)
+    if visibility.is_complete:
+        return asked
+    is_general = Activity.service_id.is_(None) & (
+        ~Activity.type.startswith("access_request_")
+        | Activity.after["request"].as_string().like("infrastructure-________-%")
+    )
+    return asked.where(is_general | visibility.condition(Activity.service_id))
 
 
 def as_id(text: str) -> UUID:

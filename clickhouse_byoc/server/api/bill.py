@@ -18,6 +18,7 @@ from clickhouse_byoc.server.api.answers import monitoring as answers
 from clickhouse_byoc.server.api.describing import describe
 from clickhouse_byoc.server.api.metrics import INFRASTRUCTURE_PATH, ask_shared
 from clickhouse_byoc.server.api.responses import success
+from clickhouse_byoc.server.api.visibility import visibility_of
 from clickhouse_byoc.server.identity.permissions import Permission
 
 NAME = "^[a-z0-9-]*$"
@@ -37,7 +38,7 @@ def bill(
     ] = DEFAULT_HOURS,
 ) -> Response:
     """A month at the rate of the last hours, as `byoc cost` shows it. Warehouses and services
-    have the names that they have in the cluster."""
+    have the names that they have in the cluster. Those that are hidden from you do not count."""
     plane = access.plane
     found = plane.infrastructures.find(access.organization_id, infrastructure_id)
 
@@ -45,9 +46,16 @@ def bill(
         question = partial(read_activity, storage=storage, hours=hours)
         return ask_shared(access, found, ("activity", hours), question)
 
-    cluster = plane.clusters.cluster(found)
+    cluster, visibility = plane.clusters.cluster(found), visibility_of(access)
+    only = None if visibility.is_complete else visibility.names(plane.clusters.state(found))
     read = read_bill(
-        cluster, plane.prices, activity, warehouse=warehouse, service=service, hours=hours
+        cluster,
+        plane.prices,
+        activity,
+        warehouse=warehouse,
+        service=service,
+        hours=hours,
+        only=only,
     )
     result = answers.Bill(
         usd=read.usd,

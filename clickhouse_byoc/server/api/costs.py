@@ -8,7 +8,7 @@ from uuid import UUID
 
 from fastapi import APIRouter, Query, Response
 from pydantic import Field, model_validator
-from sqlalchemy import select
+from sqlalchemy import ColumnElement, select, true
 
 from clickhouse_byoc.contract.warehouse_spec import KeeperSize
 from clickhouse_byoc.costs.estimates import (
@@ -24,10 +24,13 @@ from clickhouse_byoc.server.api.access import OrganizationAccess, on_organizatio
 from clickhouse_byoc.server.api.answers import monitoring as answers
 from clickhouse_byoc.server.api.bodies import Body
 from clickhouse_byoc.server.api.describing import describe
+from clickhouse_byoc.server.api.metrics import visible_services
 from clickhouse_byoc.server.api.paging import MAX_PAGE_SIZE
 from clickhouse_byoc.server.api.problems import ApiError, Problem
 from clickhouse_byoc.server.api.responses import success
 from clickhouse_byoc.server.api.tag_filter import has_tags, wanted_tags
+from clickhouse_byoc.server.api.visibility import visibility_of
+from clickhouse_byoc.server.clusters.cluster_state import uid_of
 from clickhouse_byoc.server.database.tables.infrastructure import Infrastructure
 from clickhouse_byoc.server.database.tables.usage import DailyCost
 from clickhouse_byoc.server.identity.permissions import Permission
@@ -101,7 +104,23 @@ def usage_cost_summary(
 def report_period(access: OrganizationAccess, from_date: date, to_date: date) -> Period:
     if not timedelta() <= to_date - from_date <= MAX_REPORT_PERIOD:
         raise ApiError(Problem.BAD_REQUEST, "to_date: must be from 0 to 30 days after from_date")
-    return Period(organization_id=access.organization_id, first=from_date, last=to_date)
+    visible = visible_costs(access)
+    return Period(
+        organization_id=access.organization_id, first=from_date, last=to_date, visible=visible
+    )
+
+
+def visible_costs(access: OrganizationAccess) -> ColumnElement[bool]:
+    """Selects the rows of visible services, and of the warehouses that have or had one."""
+    visibility = visibility_of(access)
+    if visibility.is_complete:
+        return true()
+    of_service = visibility.condition(DailyCost.service_id)
+    own = DailyCost.organization_id == access.organization_id
+    recorded = select(DailyCost.warehouse_id).where(own, of_service).correlate(None)
+    present = [uid_of(each.warehouse) for each in visible_services(access) if each.warehouse]
+    of_warehouse = DailyCost.warehouse_id.in_(recorded) | DailyCost.warehouse_id.in_(present)
+    return of_service | (DailyCost.service_id.is_(None) & of_warehouse)
 
 
 def cost_document(cost: DailyCost) -> answers.DailyCost:

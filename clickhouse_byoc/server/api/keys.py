@@ -24,6 +24,7 @@ from clickhouse_byoc.server.api.responses import success
 from clickhouse_byoc.server.database.tables.organization import ActorKind, Key
 from clickhouse_byoc.server.identity import keys
 from clickhouse_byoc.server.identity.assigned_roles import roles_by_actor
+from clickhouse_byoc.server.identity.creators import KeyLimit, key_limits
 from clickhouse_byoc.server.identity.keys import KeyHashes, KeyWithRoles, NewKey
 from clickhouse_byoc.server.identity.permissions import Permission
 from clickhouse_byoc.server.quotas import count_keys
@@ -100,7 +101,7 @@ def list_keys(
         rows, cursor = page.cut(session.scalars(page.oldest_first(asked, Key)).all())
         roles = roles_by_actor(session, organization_id, ActorKind.KEY)
         total = count_keys(session, organization_id)
-    found = [document(KeyWithRoles(key=each, roles=roles[each.id])) for each in rows]
+    found = documents(access, *(KeyWithRoles(key=each, roles=roles[each.id]) for each in rows))
     return success(access.request, found, limit=page.limit, totalCount=total, nextCursor=cursor)
 
 
@@ -112,7 +113,7 @@ def get_key(
     with access.plane.database.read() as session:
         key = keys.find_key(session, access.organization_id, key_id)
         found = KeyWithRoles(key=key, roles=keys.roles_of_key(session, key))
-    return success(access.request, document(found))
+    return success(access.request, *documents(access, found))
 
 
 @router.post("")
@@ -121,7 +122,7 @@ def create_key(
     access: Annotated[OrganizationAccess, on_organization(Permission.CREATE_KEYS)],
     body: KeyCreation,
 ) -> Response:
-    """It cannot get more permissions than the caller has."""
+    """It gets no permission that the caller lacks, and loses those that its creator loses."""
     role_ids = wanted_roles(access.organization_id, body.assigned_role_ids, body.roles)
     wanted = NewKey(
         name=body.name,
@@ -134,7 +135,9 @@ def create_key(
     created = keys.create_key(access, wanted)
     return success(
         access.request,
-        answers.CreatedKey(key=document(created), key_id=created.key_id, key_secret=created.secret),
+        answers.CreatedKey(
+            key=document(created, None), key_id=created.key_id, key_secret=created.secret
+        ),
     )
 
 
@@ -155,7 +158,21 @@ def update_key(
     if body.ip_access_list is not None:
         fields["addresses"] = stored_addresses(body.ip_access_list)
     role_ids = wanted_roles(access.organization_id, body.assigned_role_ids, body.roles)
-    return success(access.request, document(keys.update_key(access, key_id, fields, role_ids)))
+    changed = keys.update_key(access, key_id, fields, role_ids)
+    return success(access.request, *documents(access, changed))
+
+
+@router.post("/{key_id}/adopt")
+@describe("Adopt an API key", answers.Key, added=True)
+def adopt_key(
+    access: Annotated[
+        OrganizationAccess, on_organization(Permission.MANAGE, Permission.CREATE_KEYS)
+    ],
+    key_id: UUID,
+) -> Response:
+    """You become its creator, so your permissions limit it from now on, and a stopped key works
+    again. Its secret stays the same: whoever knows it can still use the key."""
+    return success(access.request, *documents(access, keys.adopt_key(access, key_id)))
 
 
 @router.delete("/{key_id}")
@@ -181,7 +198,13 @@ def hashes(data: HashData | None) -> KeyHashes | None:
     )
 
 
-def document(found: KeyWithRoles) -> answers.Key:
+def documents(access: OrganizationAccess, *found: KeyWithRoles) -> list[answers.Key]:
+    with access.plane.database.read() as session:
+        limits = key_limits(session, access.organization_id)
+    return [document(each, limits.get(each.key.id)) for each in found]
+
+
+def document(found: KeyWithRoles, limit: KeyLimit | None) -> answers.Key:
     key = found.key
     return answers.Key(
         id=key.id,
@@ -195,4 +218,5 @@ def document(found: KeyWithRoles) -> answers.Key:
         used_at=key.used_at,
         ip_access_list=as_stored(key.addresses),
         created_by=key.created_by,
+        creator_limit=limit,
     )

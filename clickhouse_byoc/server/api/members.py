@@ -27,6 +27,16 @@ ADDRESS = re.compile(r"[^\s@<>,;:\"()\[\]\\]+@[^\s@<>,;:\"()\[\]\\]+")
 LegacyRole = Literal["admin", "developer"]
 Viewing = Annotated[OrganizationAccess, on_organization(Permission.VIEW)]
 Managing = Annotated[OrganizationAccess, on_organization(Permission.MANAGE)]
+LIMITED_KEYS = {
+    "limitedKeys": {
+        "type": "array",
+        "description": "The person's API keys that are now stopped or reduced.",
+        "items": {
+            "type": "object",
+            "properties": {name: {"type": "string"} for name in ("id", "name", "creatorLimit")},
+        },
+    }
+}
 
 
 class MemberChange(Body):
@@ -64,23 +74,24 @@ def get_member(access: Viewing, user_id: UUID) -> Response:
 
 
 @router.patch("/members/{user_id}")
-@describe("Change the roles of a member", answers.Member)
+@describe("Change the roles of a member", answers.Member, beside=LIMITED_KEYS)
 def update_member(access: Managing, user_id: UUID, body: MemberChange) -> Response:
     legacy = [body.role] if body.role else None
     role_ids = wanted_roles(access.organization_id, body.assigned_role_ids, legacy)
     if role_ids is None:
         raise ApiError(Problem.BAD_REQUEST, "assignedRoleIds: is required")
     found = members.change_member_roles(access, user_id, role_ids)
-    return success(access.request, member_document(found))
+    keys = limited_keys(access, found.person.email)
+    return success(access.request, member_document(found), limitedKeys=keys)
 
 
 @router.delete("/members/{user_id}")
-@describe("Remove a member")
+@describe("Remove a member", beside=LIMITED_KEYS)
 def remove_member(access: Managing, user_id: UUID) -> Response:
-    """Ends their access requests and their invitations. Their API keys keep working: look for their
-    address in `createdBy` of the keys."""
-    members.remove_member(access, user_id)
-    return success(access.request)
+    """Ends their access requests and their invitations. Their API keys stop until an administrator
+    adopts them. To find those first, look for their address in `createdBy` of the keys."""
+    person = members.remove_member(access, user_id)
+    return success(access.request, limitedKeys=limited_keys(access, person.email))
 
 
 @router.get("/invitations")
@@ -113,6 +124,11 @@ def create_invitation(access: Managing, body: InvitationCreation) -> Response:
 def delete_invitation(access: Managing, invitation_id: UUID) -> Response:
     invitations.withdraw(access, invitation_id)
     return success(access.request)
+
+
+def limited_keys(access: OrganizationAccess, email: str) -> list[dict[str, object]]:
+    found = members.limited_keys(access, email) if access.may(Permission.VIEW_KEYS) else []
+    return [{"id": key.id, "name": key.name, "creatorLimit": limit} for key, limit in found]
 
 
 def member_document(found: MemberWithRoles) -> answers.Member:

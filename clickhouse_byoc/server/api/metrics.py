@@ -18,7 +18,6 @@ from fastapi import APIRouter, Depends, Query, Response
 from clickhouse_byoc.clouds.cloud import find_cloud
 from clickhouse_byoc.common.prometheus import Prometheus, Series
 from clickhouse_byoc.errors import OperationError
-from clickhouse_byoc.operations.cluster import SERVICE as SERVICE_KIND
 from clickhouse_byoc.panels.deployment import DEPLOYMENT, NODES
 from clickhouse_byoc.panels.panel import SCRAPE_INTERVAL, Board, Line, Panel, query
 from clickhouse_byoc.panels.service import SERVICE
@@ -36,6 +35,7 @@ from clickhouse_byoc.server.api.answers.base import Raw
 from clickhouse_byoc.server.api.describing import JSON, describe
 from clickhouse_byoc.server.api.problems import ApiError, Problem
 from clickhouse_byoc.server.api.responses import json_response, json_value, success
+from clickhouse_byoc.server.api.visibility import require_all_services, visibility_of
 from clickhouse_byoc.server.clusters.cluster_state import uid_of
 from clickhouse_byoc.server.clusters.clusters import KnownService
 from clickhouse_byoc.server.database.tables.base import now
@@ -133,8 +133,7 @@ def infrastructure_charts(
     found = access.plane.infrastructures.find(access.organization_id, infrastructure_id)
     if board not in BOARDS:
         raise ApiError(Problem.BAD_REQUEST, f"board: {board!r} is not one of {', '.join(BOARDS)}")
-    if not may_view_all(access):
-        raise ApiError(Problem.FORBIDDEN, "This needs permission to view all services.")
+    require_all_services(access)
     return chart_response(access, found, BOARDS[board], {}, chart_range(from_, to, step))
 
 
@@ -244,21 +243,10 @@ def panel_document(
     )
 
 
-def may_view_all(access: OrganizationAccess) -> bool:
-    """Also checks the services that this release cannot parse."""
-    clusters = access.plane.clusters
-    return all(
-        access.may(Permission.VIEW_SERVICE, uid_of(each))
-        for infrastructure in clusters.recent_infrastructures(access.organization_id)
-        for each in clusters.state(infrastructure).all(SERVICE_KIND)
-    )
-
-
 def visible_services(access: OrganizationAccess) -> list[KnownService]:
+    visibility, services = visibility_of(access), access.plane.clusters.services
     return [
-        each
-        for each in access.plane.clusters.services(access.organization_id)
-        if access.may(Permission.VIEW_SERVICE, uid_of(each.document))
+        each for each in services(access.organization_id) if visibility.shows(uid_of(each.document))
     ]
 
 

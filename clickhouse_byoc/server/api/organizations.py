@@ -22,6 +22,7 @@ from clickhouse_byoc.server.api.bodies import Body, Name
 from clickhouse_byoc.server.api.describing import PAGE, describe
 from clickhouse_byoc.server.api.paging import OnePage
 from clickhouse_byoc.server.api.responses import success
+from clickhouse_byoc.server.api.visibility import visibility_of
 from clickhouse_byoc.server.database.tables.infrastructure import (
     Infrastructure,
     InfrastructureState,
@@ -110,7 +111,7 @@ def organization(
 @router.get("/organizations/{organization_id}/permissions")
 @describe("List your permissions", answers.Permissions, added=True)
 def own_permissions(access: Annotated[OrganizationAccess, on_organization()]) -> Response:
-    """What the caller may do. The key `*` stands for every service that is not listed."""
+    """What the caller may do. The key `*` stands for every visible service that is not listed."""
 
     def on_service(service_id: UUID) -> list[Permission]:
         return [each for each in Permission if each.is_of_services and access.may(each, service_id)]
@@ -119,7 +120,7 @@ def own_permissions(access: Annotated[OrganizationAccess, on_organization()]) ->
     result = answers.Permissions(
         organization=[each for each in Permission if not each.is_of_services and access.may(each)],
         services={"*": on_service(UNNAMED_SERVICE)}
-        | {str(each): on_service(each) for each in named},
+        | {str(each): on_service(each) for each in filter(visibility_of(access).shows, named)},
     )
     return success(access.request, result)
 

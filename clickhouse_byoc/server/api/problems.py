@@ -13,6 +13,7 @@ from clickhouse_byoc.errors import (
     OperationError,
     UnreachableError,
 )
+from clickhouse_byoc.operations.existing_objects import UnknownObjectError
 
 
 class Problem(Enum):
@@ -49,4 +50,5 @@ OPERATION_PROBLEMS: tuple[tuple[type[OperationError], Problem], ...] = (
 
 def to_api_error(error: OperationError) -> ApiError:
     problem = next(each for kind, each in OPERATION_PROBLEMS if isinstance(error, kind))
-    return ApiError(problem, " ".join(filter(None, (error.problem, error.remedy))))
+    remedy = "" if isinstance(error, UnknownObjectError) else error.remedy
+    return ApiError(problem, " ".join(filter(None, (error.problem, remedy))))

@@ -35,6 +35,7 @@ from clickhouse_byoc.server.api.responses import json_response
 from clickhouse_byoc.server.clusters.clusters import KnownService
 from clickhouse_byoc.server.database.tables.organization import ActorKind
 from clickhouse_byoc.server.database.tables.query_endpoint import QueryEndpoint
+from clickhouse_byoc.server.identity.creators import at_query_endpoint
 from clickhouse_byoc.server.identity.permissions import Permission
 from clickhouse_byoc.server.services.service_state import ServiceState, state_inputs, state_of
 from clickhouse_byoc.sql.session import only_reads
@@ -83,8 +84,8 @@ def preflight(request: Request, service_id: UUID) -> Response:
 @describe("Run SQL", added=True, more=RUN_OPERATION)
 async def run(request: Request, service_id: UUID) -> Response:
     """Runs one statement, and sends the result as ClickHouse produces it. The service's query
-    endpoint must list an API key. People need `sql-console-readonly`, and to write
-    `sql-console-admin`."""
+    endpoint must list an API key, whose creator limits it. People need `sql-console-readonly`, and
+    to write `sql-console-admin`."""
     access = await run_in_threadpool(unlimited_access, request)
     endpoint = await run_in_threadpool(endpoint_of, request, service_id)
     # A session works only from the console's own pages, under whichever name it was opened.
@@ -120,19 +121,21 @@ def admit(access: Access, service_id: UUID, endpoint: QueryEndpoint | None) -> A
     organization_id, service = next((each for each in found if each[1]), (None, None))
     if service is None or organization_id is None:
         raise ApiError(Problem.FORBIDDEN, f"You have no access to the service {service_id}.")
+    writes = True
     if caller.kind is ActorKind.KEY:
         if endpoint is None or str(caller.id) not in endpoint.key_ids:
             raise ApiError(
                 Problem.FORBIDDEN, "The service's query endpoint does not allow this key."
             )
+        policies = at_query_endpoint(caller.policies[organization_id], organization_id, service_id)
+        caller = replace(caller, policies={organization_id: policies})
         writes = ConsoleRole.ADMIN in endpoint.roles
-    else:
-        if not caller.may(Permission.VIEW_SERVICE, organization_id, service_id):
-            raise ApiError(Problem.FORBIDDEN, f"You have no access to the service {service_id}.")
-        if not caller.may(Permission.SQL_READ, organization_id, service_id):
-            raise ApiError(Problem.FORBIDDEN, f"The permission {Permission.SQL_READ} is required.")
-        refuse_gain_by_drill(caller, service)
-        writes = caller.may(Permission.SQL_ADMIN, organization_id, service_id)
+    if not caller.may(Permission.VIEW_SERVICE, organization_id, service_id):
+        raise ApiError(Problem.FORBIDDEN, f"You have no access to the service {service_id}.")
+    if not caller.may(Permission.SQL_READ, organization_id, service_id):
+        raise ApiError(Problem.FORBIDDEN, f"The permission {Permission.SQL_READ} is required.")
+    refuse_gain_by_drill(caller, service)
+    writes = writes and caller.may(Permission.SQL_ADMIN, organization_id, service_id)
     return Admission(service=service, role=ConsoleRole.ADMIN if writes else ConsoleRole.READ_ONLY)
 
 

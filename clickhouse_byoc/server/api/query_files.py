@@ -55,7 +55,6 @@ class FileKind:
         return {
             "content-type": self.media_type,
             "content-disposition": f'attachment; filename="result.{self.extension}"',
-            "cache-control": "no-store",
         }
 
 

@@ -39,11 +39,10 @@ from clickhouse_byoc.server.api.metrics import (
     INFRASTRUCTURE_PATH,
     SERVICE_PATH,
     ask_shared,
-    may_view_all,
     names_of,
 )
-from clickhouse_byoc.server.api.problems import ApiError, Problem
 from clickhouse_byoc.server.api.responses import success
+from clickhouse_byoc.server.api.visibility import require_all_services
 from clickhouse_byoc.server.database.tables.infrastructure import Infrastructure
 from clickhouse_byoc.server.identity.permissions import Permission
 from clickhouse_byoc.server.services.progress_document import progress_document
@@ -112,8 +111,7 @@ def infrastructure_health(
 ) -> Response:
     """A verdict, all alerts and the main figures. Needs permission to view all services."""
     found = access.plane.infrastructures.find(access.organization_id, infrastructure_id)
-    if not may_view_all(access):
-        raise ApiError(Problem.FORBIDDEN, "This needs permission to view all services.")
+    require_all_services(access)
     alerts, figures, problem = observe(
         access, found, [*BOARDS.values()], INFRASTRUCTURE_FIGURES, {}
     )

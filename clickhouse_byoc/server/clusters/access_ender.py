@@ -1,4 +1,4 @@
-"""Ends the access requests of removed members and deleted keys, once their cluster responds."""
+"""Ends the access requests of those who may no longer ask for any, once their cluster responds."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from clickhouse_byoc.server.clusters.watched_cluster import WatchedCluster
 from clickhouse_byoc.server.database.database import Database
 from clickhouse_byoc.server.database.tables.infrastructure import AccessEnding
 
-REASON = "The requester was removed from the organization."
+REASON = "The requester may no longer have access in the organization."
 
 log = structlog.get_logger("server")
 

@@ -132,7 +132,7 @@ class Clusters:
         return self.state(infrastructure)
 
     def end_pending_access(self, organization_id: UUID) -> None:
-        """Ends the access of removed members and deleted keys now, where the cluster responds."""
+        """Ends the access of those who may no longer ask for it now, where the cluster responds."""
         for infrastructure in self.infrastructures(organization_id):
             if self.state(infrastructure).is_current:
                 end_pending_access(self._database, self._watch(infrastructure))

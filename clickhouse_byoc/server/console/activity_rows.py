@@ -12,7 +12,7 @@ VERBS = {
     "create": "created", "update": "changed", "delete": "deleted", "start": "started",
     "stop": "stopped", "awaken": "woken", "restart": "restarted", "reset": "reset",
     "join": "joined", "remove": "removed", "approve": "approved", "deny": "denied", "end": "ended",
-    "unlink": "unlinked",
+    "unlink": "unlinked", "adopt": "adopted",
 }  # fmt: skip
 NOUNS = {"ip": "IP", "mysql": "MySQL", "clickhouse": "ClickHouse", "clickpipe": "pipe"}
 SUBJECT_PAGES = {

@@ -2,14 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
+from functools import partial
 from itertools import product
 from typing import Any
 from uuid import UUID
 
-from sqlalchemy import select
+from sqlalchemy import select, update
 from sqlalchemy.orm import Session
 
 from clickhouse_byoc.server.api.access import OrganizationAccess
@@ -20,14 +21,13 @@ from clickhouse_byoc.server.database.tables.infrastructure import (
     Infrastructure,
 )
 from clickhouse_byoc.server.database.tables.organization import (
-    ActorKind,
     Invitation,
-    Member,
+    Key,
     Organization,
-    Person,
 )
 from clickhouse_byoc.server.identity.actors import Actor
 from clickhouse_byoc.server.identity.assigned_roles import has_administrator, policies_of_actor
+from clickhouse_byoc.server.identity.creators import Policies, is_backed, policies_by_login
 from clickhouse_byoc.server.identity.permissions import Permission, Policy, first_beyond, is_granted
 
 
@@ -68,55 +68,51 @@ class AccessChange:
 @contextmanager
 def access_change(access: OrganizationAccess, permission: Permission) -> Iterator[AccessChange]:
     """A transaction. Changes of one organization wait for each other, so none is decided on stale
-    data: a caller whose permission was just removed is refused. Invitations end when their
-    creator is removed, or may no longer invite."""
+    data: a caller whose permission was just removed is refused. Keys, invitations and access
+    requests end with the permissions that they rest on."""
     organization_id = access.organization_id
     with access.plane.database.write() as session:
         lock_organization(session, organization_id)
-        actor = Actor(kind=access.caller.kind, id=access.caller.id)
-        policies = policies_of_actor(session, organization_id, actor)
-        caller = replace(
-            access.caller, policies={**access.caller.policies, organization_id: policies}
-        )
+        before = policies_by_login(session, organization_id)
+        own = {organization_id: before.get(access.caller.login, ())}
+        caller = replace(access.caller, policies={**access.caller.policies, **own})
         current = replace(access, caller=caller)
         current.require(permission)
         change = AccessChange(session=session, known=current)
-        before = inviters(session, organization_id)
         yield change
         session.flush()
-        after = inviters(session, organization_id)
-        former = [each for each in before if each not in after or before[each] > after[each]]
-        withdraw_invitations(change, former)
         if not has_administrator(session, organization_id):
             raise ApiError(
                 Problem.CONFLICT, "The organization needs at least one member with the role Admin."
             )
-
-
-def inviters(session: Session, organization_id: UUID) -> dict[str, bool]:
-    """Returns the members who have open invitations, and whether each may invite."""
-    creators = select(Invitation.created_by).where(Invitation.organization_id == organization_id)
-    asked = (
-        select(Person)
-        .join(Member, Member.person_id == Person.id)
-        .where(Member.organization_id == organization_id, Person.email.in_(creators))
-    )
-    return {
-        each.email: is_granted(
-            policies_of_actor(session, organization_id, Actor(kind=ActorKind.USER, id=each.id)),
-            Permission.MANAGE,
-            organization_id,
+        after = policies_by_login(session, organization_id)
+        orphan_keys(change, after)
+        withdraw_invitations(change, after)
+        may_ask = partial(
+            is_granted, permission=Permission.REQUEST_ACCESS, organization_id=organization_id
         )
-        for each in session.scalars(asked).all()
-    }
+        former = [
+            login
+            for login, policies in before.items()
+            if login not in after or (may_ask(policies) and not may_ask(after[login]))
+        ]
+        change.end_access(*former)
+    if former:
+        access.plane.clusters.end_pending_access(organization_id)
 
 
-def withdraw_invitations(change: AccessChange, creators: Collection[str]) -> None:
-    own = Invitation.organization_id == change.known.organization_id
-    asked = select(Invitation).where(own, Invitation.created_by.in_(creators))
+def orphan_keys(change: AccessChange, logins: Collection[str]) -> None:
+    own = Key.organization_id == change.known.organization_id
+    is_left = Key.created_by.contains("@") & Key.created_by.not_in(list(logins))
+    change.session.execute(update(Key).where(own, is_left).values(is_orphaned=True))
+
+
+def withdraw_invitations(change: AccessChange, current: Mapping[str, Policies]) -> None:
+    asked = select(Invitation).where(Invitation.organization_id == change.known.organization_id)
     for each in change.session.scalars(asked).all():
-        change.record("organization_invite_delete", before={"email": each.email})
-        change.session.delete(each)
+        if not is_backed(change.session, each, current):
+            change.record("organization_invite_delete", before={"email": each.email})
+            change.session.delete(each)
 
 
 def lock_organization(session: Session, organization_id: UUID) -> None:

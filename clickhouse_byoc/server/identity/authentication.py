@@ -20,8 +20,8 @@ from clickhouse_byoc.server.database.tables.organization import ActorKind, Key, 
 from clickhouse_byoc.server.database.tables.sign_in import BrowserSession
 from clickhouse_byoc.server.identity.actors import Actor
 from clickhouse_byoc.server.identity.assigned_roles import policies_of_actor
-from clickhouse_byoc.server.identity.caller import Caller
-from clickhouse_byoc.server.identity.permissions import Policy
+from clickhouse_byoc.server.identity.caller import Caller, key_login
+from clickhouse_byoc.server.identity.creators import Policies, policies_by_login
 from clickhouse_byoc.server.identity.same_origin import refuse_other_sites
 from clickhouse_byoc.server.identity.secrets import digest
 from clickhouse_byoc.server.identity.sessions import session_cookie
@@ -34,7 +34,8 @@ def authenticate(request: Request, database: Database, settings: Settings) -> Ca
     agent = request.headers.get("user-agent")
     scheme, _, value = request.headers.get("authorization", "").partition(" ")
     if scheme.lower() == "basic":
-        return key_caller(database, *basic_credentials(value), address=address, user_agent=agent)
+        login, reads = basic_credentials(value), request.method == "GET"
+        return key_caller(database, *login, only_reads=reads, address=address, user_agent=agent)
     if not scheme and (token := request.cookies.get(session_cookie(is_https=settings.is_https))):
         refuse_other_sites(request, token, settings.public_url)
         return person_caller(database, token, address=address, user_agent=agent)
@@ -50,13 +51,27 @@ def basic_credentials(value: str) -> tuple[str, str]:
 
 
 def key_caller(
-    database: Database, key_id: str, secret: str, *, address: str | None, user_agent: str | None
+    database: Database,
+    key_id: str,
+    secret: str,
+    *,
+    only_reads: bool,
+    address: str | None,
+    user_agent: str | None,
 ) -> Caller:
+    """Changes and SQL never use the cache, which is up to a second behind other servers."""
     moment, hashed = now(), digest(key_id)
-    key, policies = database.recent(("key", hashed), lambda session: known_key(session, hashed))
+    if only_reads:
+        key, policies = database.recent(("key", hashed), lambda session: known_key(session, hashed))
+    else:
+        with database.read() as session:
+            key, policies = known_key(session, hashed)
     if key is None or not hmac.compare_digest(key.secret_hash, digest(secret)):
         raise ApiError(Problem.UNAUTHORIZED, "The key id or its secret is wrong.")
     refuse_inactive(key, address, moment)
+    if policies is None:
+        problem = "Key is not active, because its creator no longer has access."
+        raise ApiError(Problem.UNAUTHORIZED, f"{problem} An administrator can adopt it.")
     minute = moment.replace(second=0, microsecond=0)
     if key.used_at is None or key.used_at < minute:
         with database.write() as session:
@@ -72,16 +87,16 @@ def key_caller(
     )
 
 
-def known_key(session: Session, hashed_id: str) -> tuple[Key | None, tuple[Policy, ...]]:
+def known_key(session: Session, hashed_id: str) -> tuple[Key | None, Policies | None]:
+    """A key that has stopped with its creator has no policies."""
     key = session.scalar(select(Key).where(Key.key_id_hash == hashed_id))
     if key is None:
-        return None, ()
-    actor = Actor(kind=ActorKind.KEY, id=key.id)
-    return key, tuple(policies_of_actor(session, key.organization_id, actor))
+        return None, None
+    return key, policies_by_login(session, key.organization_id, key).get(key_login(key.id))
 
 
 def refuse_inactive(key: Key, address: str | None, moment: datetime) -> None:
-    if not key.enabled or (key.expire_at is not None and key.expire_at <= moment):
+    if not key.is_active(moment):
         raise ApiError(Problem.UNAUTHORIZED, "Key is not active")
     if key.addresses is not None and not is_listed(address, key.addresses):
         raise ApiError(

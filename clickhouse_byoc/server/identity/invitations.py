@@ -34,6 +34,7 @@ from clickhouse_byoc.server.identity.assigned_roles import (
     roles_by_id,
 )
 from clickhouse_byoc.server.identity.caller import Caller
+from clickhouse_byoc.server.identity.creators import is_backed, policies_by_login
 from clickhouse_byoc.server.identity.permissions import Permission
 from clickhouse_byoc.server.identity.recording import activity
 from clickhouse_byoc.server.identity.secrets import digest, new_token
@@ -166,7 +167,11 @@ def open_invitation(session: Session, token_hash: str) -> Invitation:
     if organization_id is not None:
         lock_organization(session, organization_id)
     found = session.scalar(select(Invitation).where(Invitation.token_hash == token_hash))
-    if found is None or found.expire_at <= now():
+    if (
+        found is None
+        or found.expire_at <= now()
+        or not is_backed(session, found, policies_by_login(session, found.organization_id))
+    ):
         raise ApiError(
             Problem.NOT_FOUND, "The invitation was already used, withdrawn, or has expired."
         )

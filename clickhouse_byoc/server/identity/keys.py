@@ -8,13 +8,13 @@ from datetime import datetime
 from typing import Any
 from uuid import UUID
 
-from sqlalchemy import select
+from sqlalchemy import select, update
 from sqlalchemy.orm import Session
 
 from clickhouse_byoc.server.api.access import OrganizationAccess, update_fields
 from clickhouse_byoc.server.api.problems import ApiError, Problem
 from clickhouse_byoc.server.database.tables.base import now
-from clickhouse_byoc.server.database.tables.organization import Activity, ActorKind, Key
+from clickhouse_byoc.server.database.tables.organization import Activity, ActorKind, Invitation, Key
 from clickhouse_byoc.server.identity.access_change import AccessChange, access_change
 from clickhouse_byoc.server.identity.actors import Actor
 from clickhouse_byoc.server.identity.assigned_roles import (
@@ -179,9 +179,30 @@ def delete_key(access: OrganizationAccess, key_id: UUID) -> None:
             targetKeyId=key.id,
         )
         assign(session, organization_id, actor_of(key), ())
-        change.end_access(key_login(key.id))
         session.delete(key)
-    access.plane.clusters.end_pending_access(organization_id)
+
+
+def adopt_key(access: OrganizationAccess, key_id: UUID) -> KeyWithRoles:
+    """Makes the person behind the request the key's creator. Its secret and roles stay."""
+    owner = access.caller.owner
+    if "@" not in owner:
+        raise ApiError(
+            Problem.FORBIDDEN, "Only a member can adopt a key. Sign in, or use their key."
+        )
+    with access_change(access, Permission.MANAGE) as change:
+        session = change.session
+        change.known.require(Permission.CREATE_KEYS)
+        key = find_key(session, access.organization_id, key_id)
+        change.refuse_actor_beyond(actor_of(key))
+        before, after = update_fields(session, key, {"created_by": owner, "is_orphaned": False})
+        if after:
+            change.record("key_adopt", targetKeyId=key.id, before=before, after=after)
+        if "created_by" in after and "is_orphaned" not in after:
+            # What a key of `create-key` has created follows it, so that a creator has no creator.
+            for table in (Key, Invitation):
+                made = update(table).where(table.created_by == key_login(key.id))
+                session.execute(made.values(created_by=owner))
+        return KeyWithRoles(key=key, roles=roles_of_key(session, key))
 
 
 def owner_of(session: Session, organization_id: UUID, login: str) -> str:

@@ -21,7 +21,7 @@ from clickhouse_byoc.server.identity.assigned_roles import (
     roles_by_actor,
     roles_by_id,
 )
-from clickhouse_byoc.server.identity.caller import key_login
+from clickhouse_byoc.server.identity.creators import KeyLimit, key_limits
 from clickhouse_byoc.server.identity.permissions import Permission
 
 
@@ -83,9 +83,9 @@ def change_member_roles(
         return find_member(session, organization_id, person_id)
 
 
-def remove_member(access: OrganizationAccess, person_id: UUID) -> None:
-    """Also ends the access that the person and their keys have requested. Their keys stay, because
-    pipelines may use them. The person keeps their account, and their other organizations."""
+def remove_member(access: OrganizationAccess, person_id: UUID) -> Person:
+    """Their keys stop, but stay, so that an administrator can adopt them. The person keeps their
+    account, and their other organizations."""
     with access_change(access, Permission.MANAGE) as change:
         session, organization_id = change.session, access.organization_id
         found = find_member(session, organization_id, person_id)
@@ -102,9 +102,14 @@ def remove_member(access: OrganizationAccess, person_id: UUID) -> None:
             targetActorIds=[str(actor)],
         )
         assign(session, organization_id, actor, ())
-        own = (Key.organization_id == organization_id, Key.created_by == found.person.email)
-        change.end_access(
-            found.person.email, *map(key_login, session.scalars(select(Key.id).where(*own)))
-        )
         session.delete(found.member)
-    access.plane.clusters.end_pending_access(organization_id)
+        return found.person
+
+
+def limited_keys(access: OrganizationAccess, email: str) -> list[tuple[Key, KeyLimit]]:
+    """Returns the keys of a present or former member that have lost rights with that person."""
+    own = (Key.organization_id == access.organization_id, Key.created_by == email)
+    with access.plane.database.read() as session:
+        limits = key_limits(session, access.organization_id)
+        keys = session.scalars(select(Key).where(*own).order_by(Key.created_at))
+        return [(each, limits[each.id]) for each in keys if each.id in limits]

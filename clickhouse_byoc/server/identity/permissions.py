@@ -90,10 +90,14 @@ UNNAMED_SERVICE = UUID(int=0)
 @dataclass(frozen=True, kw_only=True)
 class Policy:
     allow: bool
-    permissions: frozenset[str]
-    resources: frozenset[str]
+    permissions: frozenset[str] = frozenset()
+    resources: frozenset[str] = frozenset()
+    limit: tuple[Policy, ...] | None = None
+    """Makes this a denial of all that those policies do not grant. A key has its creator's here."""
 
     def applies(self, permission: Permission, resources: frozenset[str]) -> bool:
+        if self.limit is not None:
+            return not grants(self.limit, permission, resources)
         return self.names(permission) and not self.resources.isdisjoint(resources)
 
     def names(self, permission: Permission) -> bool:
@@ -122,7 +126,11 @@ def is_granted(
     resources = {organization_resource(organization_id)}
     if service_id is not None:
         resources |= {service_resource(service_id), ANY_SERVICE}
-    applying = [each for each in policies if each.applies(permission, frozenset(resources))]
+    return grants(policies, permission, frozenset(resources))
+
+
+def grants(policies: Iterable[Policy], permission: Permission, resources: frozenset[str]) -> bool:
+    applying = [each for each in policies if each.applies(permission, resources)]
     return bool(applying) and all(each.allow for each in applying)
 
 
@@ -130,7 +138,8 @@ def named_services(policies: Iterable[Policy]) -> set[UUID]:
     return {
         UUID(resource.removeprefix(SERVICE))
         for policy in policies
-        for resource in policy.resources
+        for each in policy.limit or (policy,)
+        for resource in each.resources
         if resource.startswith(SERVICE) and resource != ANY_SERVICE
     }
 

@@ -23,7 +23,9 @@ def verified_email(provider: OpenIdProvider, token: Claims, user_info: Claims) -
     """Returns the address in lower case. A verification counts only for the address next to it."""
     source = user_info if user_info.get("email") else token
     email = str(source.get("email") or "").lower()
-    verdicts = [each.get(name) for each in (token, user_info) for name in VERIFICATION_CLAIMS]
+    is_listed = email.partition("@")[2] in provider.trusted_domains and not is_entra_guest(token)
+    objections = ("xms_edov",) if is_listed else VERIFICATION_CLAIMS
+    verdicts = [each.get(name) for each in (token, user_info) for name in objections]
     if not email or any(each is not None and each not in TRUE for each in verdicts):
         return None
     if provider.shared_tenant:  # any tenant can give its users any address and further claims
@@ -32,7 +34,7 @@ def verified_email(provider: OpenIdProvider, token: Claims, user_info: Claims) -
         is_hosted = email.endswith("@gmail.com") or bool(token.get("hd"))
         is_verified = is_hosted and source.get("email_verified") in TRUE
     else:
-        is_trusted = provider.trust_email_addresses and not is_entra_guest(token)
+        is_trusted = is_listed or (provider.trust_email_addresses and not is_entra_guest(token))
         is_verified = is_trusted or any(source.get(name) in TRUE for name in VERIFICATION_CLAIMS)
     return email if is_verified else None
 

@@ -19,12 +19,15 @@ class Period:
     organization_id: UUID
     first: date
     last: date
+    visible: ColumnElement[bool]
+    """Selects the rows that the reader may see."""
 
     @property
     def conditions(self) -> tuple[ColumnElement[bool], ...]:
         return (
             DailyCost.organization_id == self.organization_id,
             DailyCost.day.between(self.first, self.last),
+            self.visible,
         )
 
 

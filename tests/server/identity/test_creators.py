@@ -1,9 +1,11 @@
 """Keys, invitations and access requests belong to a person, also after that person has left."""
 
 from collections.abc import Iterator
+from uuid import uuid4
 
 import pytest
 from lightkube import Client
+from sqlalchemy import update
 from starlette.testclient import TestClient
 
 from clickhouse_byoc.contract.names import SYSTEM_NAMESPACE
@@ -11,10 +13,19 @@ from clickhouse_byoc.errors import InvalidRequestError, UnreachableError
 from clickhouse_byoc.operations.cluster import ACCESS_REQUEST, Cluster
 from clickhouse_byoc.server import administration
 from clickhouse_byoc.server.clusters.watched_cluster import WatchedCluster
+from clickhouse_byoc.server.database.tables.organization import Invitation
 from tests.server.access_requests import NEW, people_roles
 from tests.server.conftest import Api, found
 from tests.server.console.fake_browser import FakeBrowser
-from tests.server.identity.holders import policy, result, role_id
+from tests.server.identity.holders import (
+    ORGANIZATION,
+    SERVICE,
+    activities,
+    new_role,
+    policy,
+    result,
+    role_id,
+)
 from tests.server.identity.invitations import JOIN, invite, token_of
 from tests.waiting import wait_for
 
@@ -54,17 +65,125 @@ def test_invitations_end_with_the_right_to_invite(api: Api, change: str) -> None
     assert left == [LEAVER] * 2 * (change == "still an administrator") + ["ada@acme.example"]
 
 
-def test_the_keys_of_a_removed_member_are_shown_until_they_are_disabled(api: Api) -> None:
+def change_roles(api: Api, person: TestClient, *roles: str) -> dict:
+    body = {"assignedRoleIds": [role_id(api, each) for each in roles]}
+    return api.client.patch(person.member, json=body).raise_for_status().json()
+
+
+def limits(answer: dict) -> dict[str, str]:
+    return {each["name"]: each["creatorLimit"] for each in answer["limitedKeys"]}
+
+
+def invites(api: Api, sender: TestClient, email: str = "new@home.example") -> int:
+    body = {"email": email, "role": "admin"}
+    return sender.post(f"{api.organization}/invitations", json=body).status_code
+
+
+def test_the_keys_of_a_removed_member_stop_until_each_is_adopted(api: Api) -> None:
     leaver = join(api, LEAVER)
-    second = key_of(api, key_of(api, leaver), "pipeline")
+    first = key_of(api, leaver)
+    second = key_of(api, first, "pipeline")
+    result(second.get(second.key))
+    removal = api.client.delete(leaver.member).json()
+    assert limits(removal) == {"laptop": "stopped", "pipeline": "stopped"}
+    assert "An administrator can adopt it" in second.get(second.key).json()["error"]
+    assert invites(api, first) == first.post(f"{first.key}/adopt").status_code == 401
+    join(api, LEAVER)
+    assert invites(api, first) == invites(api, second) == 401
+    adopted = result(api.client.post(f"{second.key}/adopt"))
+    assert (adopted["createdBy"], adopted.get("creatorLimit")) == ("ada@acme.example", None)
+    assert (invites(api, first), invites(api, second)) == (401, 200)
+    [activity] = [each for each in activities(api) if each["type"] == "key_adopt"]
+    assert activity["before"]["createdBy"] == LEAVER
+
+
+def test_keys_have_what_both_their_roles_and_their_creator_allow(api: Api) -> None:
+    person = join(api, LEAVER)
+    key = key_of(api, key_of(api, person), "pipeline")
+    body = {"name": "reader", "assignedRoleIds": [role_id(api, "Member")]}
+    result(person.post(f"{api.organization}/keys", json=body))
+    path = f"{api.organization}/permissions"
+    everything = result(key.get(path))
+    one = policy(api, f"{SERVICE}:manage", on=f"instance/{uuid4()}")
+    role = new_role(api, "One", one, policy(api, f"{ORGANIZATION}:manage"))
+    assert limits(change_roles(api, person, "Developer")) == dict.fromkeys(
+        ("laptop", "pipeline"), "reduced"
+    )
+    assert invites(api, key) == key.post(f"{key.key}/adopt").status_code == 403
+    change_roles(api, person, "One")
+    assert result(key.get(path)) == result(person.get(path)) != everything
+    assert invites(api, key) == 403
+    result(api.client.patch(f"{api.organization}/roles/{role['id']}", json={"policies": [one]}))
+    assert result(key.get(path))["organization"] == []
+    assert limits(change_roles(api, person, "Admin")) == {}
+    assert result(key.get(path)) == everything
+
+
+def test_nobody_adopts_a_key_that_has_more_than_they_do(api: Api) -> None:
+    key, person = key_of(api, api.client), join(api, LEAVER)
+    rights = (f"{ORGANIZATION}:manage", f"{ORGANIZATION}:create-api-keys")
+    new_role(api, "People", policy(api, *rights))
+    change_roles(api, person, "People")
+    assert "which you do not have" in person.post(f"{key.key}/adopt").json()["error"]
+
+
+def test_an_invitation_ends_when_it_offers_more_than_its_creator_has(api: Api) -> None:
+    person, path = join(api, LEAVER), f"{api.organization}/invitations"
+    key = key_of(api, person)
+    for role in ("admin", "developer"):
+        result(key.post(path, json={"email": f"{role}@home.example", "role": role}))
+    new_role(api, "People", policy(api, f"{ORGANIZATION}:manage"))
+    change_roles(api, person, "People", "Developer")
+    assert [each["role"] for each in result(api.client.get(path))] == ["developer"]
+
+
+def test_an_invitation_that_an_earlier_release_let_a_key_send_is_refused(api: Api) -> None:
+    change_roles(api, join(api, LEAVER), "Member")
+    token = token_of(invite(api, "back@home.example", "Admin"))
+    with api.plane.database.write() as session:
+        session.execute(update(Invitation).values(created_by=LEAVER))
+    assert api.client.post("/auth/join", json=JOIN | {"token": token}).status_code == 404
+
+
+def test_a_key_of_the_command_limits_the_keys_that_it_creates(api: Api) -> None:
+    made = administration.create_key(api.plane.database, organization="Acme", name="rescue")
+    root = TestClient(api.client.app)
+    root.auth = (made.key_id, made.key_secret)
+    path = f"{api.organization}/keys/{result(root.get('/v1/whoami'))['keyId']}"
+    child = key_of(api, key_of(api, root))
+    assert "Only a member" in child.post(f"{path}/adopt").json()["error"]
+    for change, status in (
+        ({"state": "disabled"}, 401),
+        ({"state": "enabled", "roles": ["developer"]}, 403),
+        ({"roles": ["admin"]}, 200),
+    ):
+        result(api.client.patch(path, json=change))
+        assert invites(api, child) == status
+    result(api.client.post(f"{path}/adopt"))
+    result(api.client.delete(path))
+    assert result(child.get(child.key))["createdBy"] == "ada@acme.example"
+    assert len(result(api.client.get(f"{api.organization}/invitations"))) == 1
+
+
+def test_the_console_shows_the_keys_that_stop_and_adopts_one(api: Api) -> None:
+    leaver = join(api, LEAVER)
+    key = key_of(api, leaver, "pipeline")
     browser = FakeBrowser(api)
     browser.sign_in()
-    assert "no longer members" not in browser.open("/members").text
-    result(api.client.delete(leaver.member))
-    assert result(second.get(second.key))["createdBy"] == LEAVER
-    assert f"pipeline , created by {LEAVER}" in browser.open("/members").text
-    result(api.client.patch(second.key, json={"state": "disabled"}))
-    assert "pipeline" not in browser.open("/members").text
+    page = browser.open("/members")
+    assert "that their creator loses: pipeline." in page.text
+    assert "have lost rights" not in page.text
+    [(form, remove)] = [
+        (form, button)
+        for form in page.forms
+        for button in form.buttons
+        if "adopts them: pipeline." in button.attributes.get("data-confirm", "")
+    ]
+    assert f"pipeline is stopped, created by {LEAVER}" in browser.submit(form, remove).text
+    assert "Its creator is gone." in browser.open("/keys").text
+    assert "Its creator is gone." not in browser.press("Adopt").text
+    assert "have lost rights" not in browser.open("/members").text
+    result(key.get(key.key))
 
 
 def test_a_command_does_not_guess_between_two_organizations(api: Api) -> None:
@@ -144,6 +263,17 @@ def test_nobody_approves_their_own_request_in_advance(requests: Requests) -> Non
     assert "keys count as their creator" in requests.send(person).json()["error"]
     result(requests.api.client.patch(requests.policy, json={"mode": "always"}))
     result(requests.send(person))
+
+
+@pytest.mark.cluster
+def test_access_ends_with_the_permission_to_ask_for_it(requests: Requests) -> None:
+    api = requests.api
+    person = join(api, LEAVER)
+    sent = [result(requests.send(each)) for each in (person, key_of(api, person))]
+    assert [requests.approve(each, api.client) for each in sent] == [200, 200]
+    for role, has_ended in (("Developer", False), ("Member", True)):
+        change_roles(api, person, role)
+        assert {requests.ended()[each["requester"]] for each in sent} == {has_ended}
 
 
 @pytest.mark.cluster

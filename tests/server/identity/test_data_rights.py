@@ -65,6 +65,8 @@ def test_the_copy_of_a_drill_has_the_limits_of_its_original(client: Client) -> N
     auth = limited_key(api, Permission.MANAGE_SERVICE, payroll, "Developer")
     assert api.client.patch(f"{path}/password", json={}, auth=auth).status_code == 403
     result(api.client.get(path, auth=new_key(api, "Member").auth))
+    auth = limited_key(api, Permission.VIEW_SERVICE, payroll, "Developer")
+    assert result(api.client.get(f"{api.organization}/services", auth=auth)) == []
 
 
 @pytest.mark.parametrize(

@@ -90,12 +90,15 @@ def test_the_last_administrator_stays(api: Api) -> None:
     assert result(api.client.get(place))["role"] == "admin"
 
     token = token_of(invite(api, "grace@example.com", "Admin"))
-    grace = result(TestClient(api.client.app).post("/auth/join", json=JOIN | {"token": token}))
+    other = TestClient(api.client.app)
+    grace = result(other.post("/auth/join", json=JOIN | {"token": token}))
+    other.headers["X-Form-Token"] = grace["formToken"]
     assert result(api.client.patch(place, json={"assignedRoleIds": []}))["assignedRoles"] == []
-    assert api.client.delete(place).status_code == 200
-    assert error(api.client.get(place)) == (404, "NOT_FOUND")
+    assert error(api.client.delete(place)) == (403, "FORBIDDEN")
+    assert other.delete(place).status_code == 200
+    assert error(other.get(place)) == (404, "NOT_FOUND")
     grace_place = f"{api.organization}/members/{grace['userId']}"
-    assert error(api.client.delete(grace_place)) == (409, "CONFLICT")
+    assert error(other.delete(grace_place)) == (409, "CONFLICT")
 
 
 def test_an_invitation_is_delivered_by_mail(api: Api) -> None:

@@ -1,6 +1,7 @@
 """Which tokens of Entra ID, Okta, Google and Keycloak prove an address."""
 
 from collections.abc import Iterator
+from dataclasses import replace
 from pathlib import Path
 from urllib.parse import parse_qsl, urlsplit
 
@@ -34,7 +35,9 @@ class Login:
     def __init__(self, provider: OpenIdProvider, secret: Path, patch: pytest.MonkeyPatch) -> None:
         self.provider, self.secret, self.patch = provider, secret, patch
 
-    def at(self, product: Product, claims: dict, *, trust: bool = False) -> Identity:
+    def at(
+        self, product: Product, claims: dict, *, trust: bool = False, domains: tuple[str, ...] = ()
+    ) -> Identity:
         provider = self.provider
         provider.product, provider.claims = product, claims
         if product is GOOGLE:
@@ -44,6 +47,7 @@ class Login:
             client_id=CLIENT_ID,
             client_secret_file=self.secret,
             trust_email_addresses=trust,
+            trusted_domains=domains,
         )
         client = OpenIdClient(known, "http://testserver/sign-in/open-id")
         checks = Checks(state="state", nonce="nonce", code_verifier="v" * 64)
@@ -102,6 +106,28 @@ def test_the_address_that_a_trusted_issuer_proves(
     assert login.at(product, claims, trust=True).email == email
 
 
+UNVERIFIED = {"email_verified": False}
+DIRECTORY = replace(OKTA_ORG, user_info=UNVERIFIED)
+IN_DOMAINS = {
+    "a user of Okta's directory": (DIRECTORY, {}, GRACE),
+    "in capitals": (DIRECTORY, {"email": "Grace@Example.com"}, GRACE),
+    "another domain": (DIRECTORY, {"email": "grace@notexample.com"}, None),
+    "a subdomain": (DIRECTORY, {"email": "grace@guests.example.com"}, None),
+    "two domains": (DIRECTORY, {"email": "grace@home.example@example.com"}, None),
+    "a guest": (ENTRA, GUEST, None),
+    "an unverified domain": (ENTRA, {"xms_edov": False}, None),
+}
+
+
+@pytest.mark.parametrize(("product", "claims", "email"), IN_DOMAINS.values(), ids=IN_DOMAINS.keys())
+def test_the_address_that_a_trusted_domain_admits(
+    login: Login, product: Product, claims: dict, email: str | None
+) -> None:
+    login.provider.user_info = {"email": claims.get("email", GRACE)}
+    assert login.at(product, claims).email is None
+    assert login.at(product, claims, domains=("example.com",)).email == email
+
+
 @pytest.mark.parametrize(
     "issuer",
     [
@@ -115,8 +141,9 @@ def test_the_address_that_a_trusted_issuer_proves(
 def test_the_addresses_of_a_multi_tenant_issuer_cannot_be_trusted(issuer: str) -> None:
     known = {"issuer": issuer, "clientId": CLIENT_ID, "clientSecretFile": "secret"}
     settings.OpenIdProvider.model_validate(known)
-    with pytest.raises(ValidationError, match="needs the issuer of your own tenant"):
-        settings.OpenIdProvider.model_validate(known | {"trustEmailAddresses": True})
+    for name, value in (("trustEmailAddresses", True), ("trustedDomains", ["example.com"])):
+        with pytest.raises(ValidationError, match=f"{name} needs the issuer of your own tenant"):
+            settings.OpenIdProvider.model_validate(known | {name: value})
 
 
 def test_userinfo_can_say_that_an_address_is_not_verified(login: Login) -> None:

@@ -8,10 +8,12 @@ from threading import Barrier
 import pytest
 from starlette.testclient import TestClient
 
+from clickhouse_byoc.server import administration
 from clickhouse_byoc.server.app import create_app
 from clickhouse_byoc.server.database.tables.organization import Key, Member
 from tests.server.conftest import Api, no_cluster, open_plane, opened, serving
 from tests.server.identity.holders import new_key, result, role_id
+from tests.server.identity.test_creators import join, key_of
 from tests.server.postgres import new_database
 
 
@@ -73,7 +75,8 @@ def test_one_administrator_is_left_when_two_leave(
     token = result(api.client.post(place, json=body))["link"].partition("token=")[2]
     joining = {"token": token, "name": "Grace", "password": "a password of my own"}
     grace = result(TestClient(api.client.app).post("/auth/join", json=joining))["userId"]
-    auth = api.founded.key_id, api.founded.key_secret
+    key = administration.create_key(api.plane.database, organization="Acme", name="of nobody")
+    auth = key.key_id, key.key_secret
     people = (api.founded.person_id, grace)
     statuses = at_once(
         *(
@@ -84,6 +87,18 @@ def test_one_administrator_is_left_when_two_leave(
         )
     )
     assert statuses == [200, 409]
+
+
+def test_another_server_accepts_no_change_from_a_key_that_has_just_stopped(
+    api: Api, servers: tuple[TestClient, ...], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("clickhouse_byoc.server.database.database.RECENT_S", 3600)
+    leaver, (_, second) = join(api, "leaver@acme.example"), servers
+    second.auth = key_of(api, leaver).auth
+    for _ in range(2):  # the first use writes its time, which empties the cache
+        result(second.get(api.organization))
+    result(api.client.delete(leaver.member))
+    assert second.patch(api.organization, json={"name": "Mine"}).status_code == 401
 
 
 def test_a_key_that_is_deleted_meanwhile_leaves_no_other(

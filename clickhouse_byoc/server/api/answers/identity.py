@@ -164,8 +164,11 @@ class Key(Answer):
     """When it was last used."""
     ip_access_list: Sequence[AllowedAddress] | None = None
     created_by: Added[str | None] = None
-    """The email address of the person who created it, directly or with one of their keys. A key of
-    `byoc server create-key` has none, and the keys that it creates have its ID after `key:`."""
+    """The email address of the person who created it, directly or with one of their keys, or who
+    adopted it. A key of `byoc server create-key` has none, and the keys that it creates have its ID
+    after `key:`."""
+    creator_limit: Added[Literal["stopped", "reduced"] | None] = None
+    """Set if its creator is gone, or may do less than the key's roles and query endpoints allow."""
 
 
 class CreatedKey(Answer):

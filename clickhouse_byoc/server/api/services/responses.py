@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from datetime import UTC, datetime
-from uuid import UUID
 
 from starlette.requests import Request
 from starlette.responses import Response
@@ -14,9 +13,9 @@ from clickhouse_byoc.server.api.access import OrganizationAccess, ServiceAccess
 from clickhouse_byoc.server.api.answers.services import Duration, RescaledService
 from clickhouse_byoc.server.api.responses import instant, json_text
 from clickhouse_byoc.server.api.tag_filter import has_tags
+from clickhouse_byoc.server.api.visibility import visibility_of
 from clickhouse_byoc.server.clusters.cluster_state import ClusterState
 from clickhouse_byoc.server.clusters.clusters import KnownService
-from clickhouse_byoc.server.identity.permissions import UNNAMED_SERVICE, Permission
 from clickhouse_byoc.server.services.rendered_services import render_service
 
 STATE_AGE = "X-State-Age"
@@ -55,37 +54,24 @@ def answer_with(
 def services_answer(access: OrganizationAccess, tags: dict[str, str | None]) -> Response:
     """`tags` maps keys to values; None stands for any value."""
     plane = access.plane
-    admitted = visible_services(access)
+    visibility = visibility_of(access)
     states, texts = [], []
     for infrastructure in plane.clusters.recent_infrastructures(access.organization_id):
         state = plane.clusters.state(infrastructure)
         cluster = plane.rendered.of(infrastructure, state)
         states.append(state)
-        if admitted is None and not tags and state.is_current:
+        if visibility.is_complete and not tags and state.is_current:
             texts.append(cluster.text)
             continue
         texts += [
             with_age(each.text, state)
             for each in cluster.services
-            if (admitted is None or admitted(each.id)) and has_tags(each.tags, tags)
+            if visibility.shows(each.id) and has_tags(each.tags, tags)
         ]
     found = answer(access.request, [b"[", *comma_separated_chunks(texts), b"]"], states)
     if unseen := plane.clusters.unseen_infrastructures(access.organization_id):
         found.headers[INCOMPLETE] = str(unseen.id)
     return found
-
-
-def visible_services(access: OrganizationAccess) -> Callable[[UUID], bool] | None:
-    """Returns None if the caller may see every service."""
-    policies = access.caller.policies.get(access.organization_id, ())
-    by_service = any(
-        each.startswith("instance/") and each != "instance/*"
-        for policy in policies
-        for each in policy.resources
-    )
-    if not by_service and access.may(Permission.VIEW_SERVICE, UNNAMED_SERVICE):
-        return None
-    return lambda service_id: access.may(Permission.VIEW_SERVICE, service_id)
 
 
 def with_age(text: bytes, state: ClusterState) -> bytes:

@@ -38,6 +38,7 @@ from clickhouse_byoc.server.api.services.lifecycle import (
     require_warehouse,
     warehouses_of,
 )
+from clickhouse_byoc.server.api.visibility import visibility_of, without_hidden_names
 from clickhouse_byoc.server.database.tables.base import now
 from clickhouse_byoc.server.identity.permissions import Permission
 
@@ -130,9 +131,12 @@ def pin_of(warehouse: Document) -> Document:
 
 
 def version_document(access: ServiceAccess, warehouse: Document) -> answers.Version:
-    view = upgrade_view_among(warehouse, access.service.state.all(SERVICE_KIND))
+    state = access.service.state
+    visible = visibility_of(access).names(state)
+    documents = [each for each in state.all(SERVICE_KIND) if each["metadata"]["name"] in visible]
+    view = upgrade_view_among(warehouse, documents)
     releases: tuple[Release, ...] = ()
-    if access.service.state.is_current:
+    if state.is_current:
         with suppress(OperationError):  # no upgrade is offered meanwhile
             releases = read_offer(warehouses_of(access).cluster).releases
     return answers.Version(
@@ -140,7 +144,7 @@ def version_document(access: ServiceAccess, warehouse: Document) -> answers.Vers
         pinned_version=requested_warehouse(warehouse).version or None,
         support_ends_on=support_end(view.version),
         is_observed=view.heard,
-        waits_because=view.waits or None,
+        waits_because=without_hidden_names(access, view.waits) or None,
         problem=view.problem or None,
         services=[
             answers.ServiceInUpgrade(
@@ -148,7 +152,8 @@ def version_document(access: ServiceAccess, warehouse: Document) -> answers.Vers
                 is_this_service=each.name == access.service.name,
                 is_settled=each.name not in view.rolling,
             )
-            for each, _ in access.service.state.documents.services
+            for each, _ in state.documents.services
+            if each.name in visible
             if each.warehouse == access.service.warehouse_name and not each.deleting
         ],
         releases=[

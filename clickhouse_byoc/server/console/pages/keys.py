@@ -62,6 +62,8 @@ async def change(page: Opened, key_id: UUID, form: FormDep) -> Response:
     try:
         if form.get("state") == "deleted":
             await page.api.delete(path)
+        elif form.get("state") == "adopted":
+            await page.api.post(f"{path}/adopt")
         else:
             await page.api.patch(path, {"state": form.get("state")})
     except RefusedError as refused:

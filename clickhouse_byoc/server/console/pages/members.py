@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
 from typing import Any
 from uuid import UUID
 
@@ -25,29 +24,20 @@ async def members(page: Opened) -> Response:
 
 
 async def show(page: Page, **values: Any) -> Response:
-    found = await page.get("/members")
+    keys = await page.find("/keys") or ()
     return page.render(
         "members.html",
-        members=found,
-        left_keys=keys_of_former_members(await page.find("/keys") or (), found),
+        members=await page.get("/members"),
+        keys=[
+            each
+            for each in keys
+            if each["state"] == "enabled" and not is_past(each.get("expireAt"))
+        ],
         invitations=await page.get("/invitations"),
         roles=describe_roles(await page.find("/roles") or ()),
         permissions=[(each, permission_text(each)) for each in Permission if not each.is_tag],
         **{"invited": None} | values,
     )
-
-
-def keys_of_former_members(keys: Iterable[Any], members: Iterable[Any]) -> list[Any]:
-    """Returns those that still work."""
-    present = {each["email"] for each in members}
-    return [
-        each
-        for each in keys
-        if "@" in each.get("createdBy", "")
-        and each["createdBy"] not in present
-        and each["state"] == "enabled"
-        and not is_past(each.get("expireAt"))
-    ]
 
 
 @router.post("/invitations")

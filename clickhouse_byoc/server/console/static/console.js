@@ -129,6 +129,28 @@ document.addEventListener("htmx:before:response", (event) => {
   if (redirected || status === 404) location.assign(location.pathname + location.search);
 });
 
+// A browser may keep a whole page for Back despite no-store. The server decides whether it is still shown.
+addEventListener("pageshow", (event) => {
+  if (!event.persisted) return;
+  document.body.replaceChildren();
+  location.reload();
+});
+
+// The page after a sign-out removes the stored SQL, and sends the console's other tabs to the sign-in.
+const signOuts = new BroadcastChannel("sign-out");
+signOuts.onmessage = () => {
+  document.body.replaceChildren();
+  location.replace("/sign-in");
+};
+document.addEventListener("submit", (event) => {
+  if (event.target.matches('[action="/sign-out"]')) sessionStorage.setItem("signedOut", "yes");
+});
+if (sessionStorage.getItem("signedOut")) {
+  sessionStorage.removeItem("signedOut");
+  for (const key of Object.keys(localStorage)) if (key !== "theme") localStorage.removeItem(key);
+  signOuts.postMessage(null);
+}
+
 function changeTheme() {
   const root = document.documentElement;
   const dark = getComputedStyle(root).colorScheme === "dark"

@@ -7,7 +7,7 @@ from datetime import datetime
 from enum import StrEnum
 from typing import Any
 
-from sqlalchemy import ForeignKey, Index, UniqueConstraint
+from sqlalchemy import ForeignKey, Index, UniqueConstraint, false
 from sqlalchemy.orm import Mapped, mapped_column
 
 from clickhouse_byoc.server.database.tables.base import Table, now
@@ -94,8 +94,13 @@ class Key(Table):
     addresses: Mapped[list[Any] | None]
     """Rows of source and description. None allows every address; an empty list allows none."""
     created_by: Mapped[str | None]
-    """The email address of the person who created it, also through other keys. A key of
-    `byoc server create-key` has None, and the keys that it creates have its ID after `key:`."""
+    """The email address of the person who created it, also through other keys, or who adopted it.
+    A key of `byoc server create-key` has None, and those that it creates its ID after `key:`."""
+    is_orphaned: Mapped[bool] = mapped_column(default=False, server_default=false())
+    """Its creator was removed. It stays stopped, also if someone joins with the same address."""
+
+    def is_active(self, moment: datetime) -> bool:
+        return self.enabled and (self.expire_at is None or self.expire_at > moment)
 
 
 class Role(Table):
