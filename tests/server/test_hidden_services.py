@@ -18,6 +18,7 @@ from clickhouse_byoc.server.database.tables.organization import Activity
 from tests.cli.play import Play
 from tests.server.access_requests import NEW as ACCESS_REQUEST
 from tests.server.conftest import delete_objects
+from tests.server.console.addresses import ADDRESSES, HOME
 from tests.server.console.busy_organization import (
     FIXED_SIZE,
     BusyOrganization,
@@ -25,10 +26,9 @@ from tests.server.console.busy_organization import (
     add_service,
     busy_organization,
 )
-from tests.server.console.chromium.test_every_page import ADDRESSES, HOME
 from tests.server.identity.holders import SERVICE as ON_SERVICES
 from tests.server.identity.holders import new_role, policy, result
-from tests.server.identity.test_creators import change_roles, join, key_of
+from tests.server.identity.people import change_roles, join, key_of
 from tests.server.openapi.answer_check import document
 
 pytestmark = pytest.mark.cluster

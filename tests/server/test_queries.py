@@ -29,7 +29,7 @@ from clickhouse_byoc.server.database.tables.query_endpoint import QueryEndpoint
 from tests.server.conftest import Api
 from tests.server.identity.holders import new_role, policy, result
 from tests.server.identity.invitations import JOIN, invite, token_of
-from tests.server.identity.test_creators import change_roles, join, limits
+from tests.server.identity.people import change_roles, join, limits
 from tests.waiting import wait_for
 
 SERVICE = UUID(int=7)

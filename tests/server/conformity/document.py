@@ -52,7 +52,7 @@ OWN_FIELDS = (
     *("keepsData", "progress", "restore", "infrastructureId", "serviceName", "duration"),
     "rows",
     *("details", "nextBackupAt", "warehouseName", "warehouseDisplayName"),
-    *("maintainedStack", "run", "createdBy"),
+    *("maintainedStack", "run", "createdBy", "creatorLimit", "limitedKeys"),
 )
 """Answers have these in more places than the document: links of invitations, pages of lists,
 changed values and subjects of activities, whether the data of an infrastructure survives it, and

@@ -27,28 +27,10 @@ from tests.server.identity.holders import (
     role_id,
 )
 from tests.server.identity.invitations import JOIN, invite, token_of
+from tests.server.identity.people import change_roles, join, key_of, limits
 from tests.waiting import wait_for
 
 LEAVER = "leaver@acme.example"
-
-
-def join(api: Api, email: str) -> TestClient:
-    """Returns the signed-in client of a new administrator, with the path `member`."""
-    person = TestClient(api.client.app)
-    body = JOIN | {"token": token_of(invite(api, email, "Admin"))}
-    session = result(person.post("/auth/join", json=body))
-    person.headers["X-Form-Token"] = session["formToken"]
-    person.member = f"{api.organization}/members/{session['userId']}"
-    return person
-
-
-def key_of(api: Api, creator: TestClient, name: str = "laptop") -> TestClient:
-    """Returns the client of a new key, with the path `key`."""
-    made = result(creator.post(f"{api.organization}/keys", json={"name": name, "roles": ["admin"]}))
-    client = TestClient(api.client.app)
-    client.auth = (made["keyId"], made["keySecret"])
-    client.key = f"{api.organization}/keys/{made['key']['id']}"
-    return client
 
 
 @pytest.mark.parametrize("change", ["removed", "demoted", "still an administrator"])
@@ -63,15 +45,6 @@ def test_invitations_end_with_the_right_to_invite(api: Api, change: str) -> None
     )
     left = [each["createdBy"] for each in result(api.client.get(invitations))]
     assert left == [LEAVER] * 2 * (change == "still an administrator") + ["ada@acme.example"]
-
-
-def change_roles(api: Api, person: TestClient, *roles: str) -> dict:
-    body = {"assignedRoleIds": [role_id(api, each) for each in roles]}
-    return api.client.patch(person.member, json=body).raise_for_status().json()
-
-
-def limits(answer: dict) -> dict[str, str]:
-    return {each["name"]: each["creatorLimit"] for each in answer["limitedKeys"]}
 
 
 def invites(api: Api, sender: TestClient, email: str = "new@home.example") -> int:

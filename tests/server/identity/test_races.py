@@ -13,7 +13,7 @@ from clickhouse_byoc.server.app import create_app
 from clickhouse_byoc.server.database.tables.organization import Key, Member
 from tests.server.conftest import Api, no_cluster, open_plane, opened, serving
 from tests.server.identity.holders import new_key, result, role_id
-from tests.server.identity.test_creators import join, key_of
+from tests.server.identity.people import join, key_of
 from tests.server.postgres import new_database
 
 

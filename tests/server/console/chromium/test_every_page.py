@@ -6,17 +6,14 @@ import re
 from collections.abc import Iterator
 from contextlib import ExitStack
 from pathlib import Path
-from typing import get_args
 
 import pytest
 from lightkube import Client
 from playwright.sync_api import Browser, Page, Route, expect
 
 from clickhouse_byoc.server.api.openapi.document import operation_id
-from clickhouse_byoc.server.console.pages import ROUTERS
-from clickhouse_byoc.server.console.pages.infrastructure_wizard import DraftStep
-from clickhouse_byoc.server.console.pipe_form import SOURCES
 from tests.server.conftest import delete_objects
+from tests.server.console.addresses import ADDRESSES, HOME, SERVICE
 from tests.server.console.busy_organization import (
     MEMBER,
     BusyOrganization,
@@ -32,30 +29,8 @@ from tests.server.console.conftest import signed_in as fake_browser_of
 
 pytestmark = pytest.mark.cluster
 
-HOME = "/organizations/{organization_id}"
-SERVICE = HOME + "/services/{service_id}"
-ROUTES = sorted({r.path for each in ROUTERS for r in each.routes if "GET" in r.methods})
-WIZARD = HOME + "/infrastructure/new"
-VARIANTS = {
-    "/join": ["/join?token={token}"],
-    HOME + "/api/{operation_id}": [HOME + "/api/{operation}"],
-    HOME + "/services": [HOME + "/services?notice=saved", HOME + "/services?search=nothing"],
-    SERVICE: [SERVICE, HOME + "/services/{resizing_id}"],
-    SERVICE + "/pipes/new": [f"{SERVICE}/pipes/new?source={each}" for each in SOURCES],
-    SERVICE + "/queries/runs": [SERVICE + "/queries/runs?shape=1"],
-    SERVICE + "/queries/run": [SERVICE + "/queries/run?query_id=1"],
-    SERVICE + "/users/{user_id}/password": [SERVICE + "/users/{service_id}/password"],
-    SERVICE + "/users/{user_id}/drop": [SERVICE + "/users/{service_id}/drop"],
-    SERVICE + "/settings/upgrade": [SERVICE + "/settings/upgrade?version=26.9"],
-    WIZARD + "/{draft_id}/{step}": [
-        f"{WIZARD}/{{draft_id}}/{each}" for each in get_args(DraftStep)
-    ],
-    WIZARD + "/{infrastructure_id}/build": [WIZARD + "/{building_id}/build"],
-}
-"""In place of routes that need more than ids, or that show several pages."""
 REFUSED = {"/sign-in/open-id": 401}
 """The status of routes that answer only as a step of something else."""
-ADDRESSES = [address for route in ROUTES for address in VARIANTS.get(route, [route])]
 
 
 def name_of(address: str) -> str:

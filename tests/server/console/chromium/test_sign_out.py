@@ -19,7 +19,8 @@ def test_no_page_and_no_stored_sql_survives(chromium: Browser, api: Api) -> None
         for each in (page, other):
             each.wait_for_url("**/sign-in")
         assert page.evaluate("Object.keys(localStorage)") == ["theme"]
-        for _ in ("members", "keys"):
+        for name in ("members", "keys"):
             page.go_back()
+            assert "/sign-in?next=" in page.url and page.url.endswith(name)
             expect(page.get_by_role("button", name="Sign in")).to_be_visible()
             assert "first key" not in page.content()
