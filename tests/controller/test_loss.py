@@ -93,6 +93,7 @@ class Lake:
                 {"uptime_s": 99, "failures": len(broken), "keeper_errors": 0, "tables": 1}
             ],
             statements.UNCONFIRMED_PARTS: [],
+            statements.HELD_PARTS: [],
             statements.PATHS: [table],
             statements.BLOCKED: [table] * self.is_blocked,
             statements.VIEWS: [],

@@ -20,6 +20,7 @@ from clickhouse_byoc.controller.health.rounds import logged_failure
 from clickhouse_byoc.controller.health.table_checks import is_running
 from clickhouse_byoc.controller.health.table_guard import TableGuard
 from clickhouse_byoc.controller.keeper_recovery.keeper_client import KeeperSession
+from clickhouse_byoc.warehouses.loss import statements
 from clickhouse_byoc.warehouses.loss.blocking import tables_without_copies
 from clickhouse_byoc.warehouses.loss.record import (
     Reports,
@@ -27,7 +28,8 @@ from clickhouse_byoc.warehouses.loss.record import (
     with_doubtful_part,
     with_failed_inserts,
 )
-from clickhouse_byoc.warehouses.loss.returning import fetches_in, read_queue
+from clickhouse_byoc.warehouses.loss.returning import fetches_in, read_parts, read_queue
+from clickhouse_byoc.warehouses.server.parts import uncovered_parts
 
 Replicas = Sequence[tuple[Service, ReplicaObservation]]
 
@@ -107,6 +109,18 @@ class Healing:
                     self.return_parts(keeper, found, uuid)
         if not self.awaited:
             self.attempts = Attempts()
+            for address in found.addresses.values():
+                self.release_held_parts(found.login, address)
+
+    def release_held_parts(self, login: Login, address: str) -> None:
+        """Restarts each table that still has a broken part in memory, although its rows are back in
+        a merged part. The part's fetch would stay in the queue, and no SYNC REPLICA would end."""
+        sql = self.guard.sql
+        for row in sql.rows(login, address, statements.HELD_PARTS):
+            name = row["database"], row["table"]
+            active = [each["name"] for each in sql.rows(login, address, read_parts(*name))]
+            if not uncovered_parts(row["names"], active):
+                sql.run(login, address, statements.restart(*name))
 
     def find_failed_inserts(self, keeper: KeeperSession, found: Findings, uuid: str) -> list[str]:
         """Returns the parts that a replica wants and none has, and that never had their quorum."""

@@ -10,6 +10,8 @@ from clickhouse_byoc.warehouses.server.statements import literal
 BROKEN = "database != 'system' AND match(name, '^(attaching_)?broken(-on-start)?_')"
 POLICY = "_byoc_missing_parts"
 REFUSAL = "This table lacks parts that could not be read. `byoc status` says how they return."
+HELD = "system.replication_queue WHERE num_tries = 0 AND postpone_reason LIKE '%have broken part%'"
+"""Fetches that wait until the server has forgotten the part that it has set aside."""
 
 # Each replica answers this every second. A check fails before its part is set aside.
 PULSE = """
@@ -24,7 +26,7 @@ SETTINGS log_queries = 0 FORMAT JSONEachRow
 SIGNS = f"""
 SELECT (SELECT sum(value) FROM system.events WHERE event = 'ReplicatedDataLoss') AS given_up,
     (SELECT count() FROM system.detached_parts WHERE {BROKEN}) AS broken,
-    (SELECT sum(parts_to_check) FROM system.replicas) AS checking,
+    (SELECT sum(parts_to_check) FROM system.replicas) + (SELECT count() FROM {HELD}) AS checking,
     (SELECT count() FROM system.row_policies WHERE short_name = '{POLICY}') AS blocked
 SETTINGS log_queries = 0 FORMAT JSONEachRow
 """  # noqa: S608 - all names are constants
@@ -60,6 +62,13 @@ SELECT path, name FROM (SELECT database, table, new_part_name AS name FROM {FETC
     AND required_quorum > 0 AND last_exception != '') AS p
 JOIN (SELECT database, table, zookeeper_path AS path FROM system.replicas) AS replicas
 USING (database, table) SETTINGS log_queries = 0 FORMAT JSONEachRow
+"""  # noqa: S608 - all names are constants
+
+# A restart of the table would wait for the queries that use it.
+HELD_PARTS = f"""
+SELECT database, table, groupArray(new_part_name) AS names FROM {HELD} AND create_time < now() - 10
+    AND (SELECT max(elapsed) FROM system.processes WHERE query_kind IN ('Select', 'Insert')) < 3
+GROUP BY database, table FORMAT JSONEachRow
 """  # noqa: S608 - all names are constants
 
 PARTS_BESIDE_WANTED = f"""
@@ -99,6 +108,10 @@ def attach(database: str, table: str, part: str, folder: str) -> str:
     """The part gets a new name, and the other replicas fetch it."""
     name = table_in(database, table)
     return f"ALTER TABLE {name} ATTACH PART {literal(part)} FROM {literal(folder)}"
+
+
+def restart(database: str, table: str) -> str:
+    return f"SYSTEM RESTART REPLICA {table_in(database, table)}"
 
 
 def block_reads(database: str, table: str) -> str:

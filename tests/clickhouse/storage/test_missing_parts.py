@@ -252,3 +252,18 @@ def test_equal_parts_all_return(lake) -> None:
     lake.until(lambda: lake.is_blocked("equal"), "the table is blocked")
     restore()
     lake.expect("SELECT count(), sum(n) FROM equal", "3\t21")
+
+
+@on_aws
+def test_the_queue_empties_although_a_server_does_not_forget_a_broken_part(lake) -> None:
+    lake.create("held", "(n UInt64) ORDER BY n", THOUSAND)
+    lake["a"].query("SYSTEM STOP CLEANUP held")
+    lake.delete_objects(lake.keys_of("held", rids="a"))
+    lake.wait_until_set_aside("held", "SELECT sum(n) FROM held", rids="a")
+    lake.until(lambda: lake.is_blocked("held"), "the table is blocked")
+    lake["b"].query("INSERT INTO held VALUES (1000)")
+    lake["b"].query("OPTIMIZE TABLE held FINAL", alter_sync=1)
+    lake.expect("SELECT count() FROM held", "1001")
+    queued = "SELECT count() FROM system.replication_queue WHERE table = 'held'"
+    lake.until(lambda: lake["a"].query(queued) == "0", "the queue is empty")
+    assert set(lake.on_each("SELECT count(), uniqExact(n) FROM held")) == {"1001\t1001"}
