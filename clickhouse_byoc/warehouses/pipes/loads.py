@@ -18,7 +18,7 @@ MAX_STAGE_BYTES = 1 << 30
 BLOCK_BYTES, BLOCK_ROWS = 128 << 20, 1 << 20
 BATCH_FILES, MAX_BATCH_FILES = 100, 250
 """The files of a batch have to fit into one transaction of Keeper."""
-NO_LIMIT = 1 << 40
+NO_LIMIT = 1 << 32
 STAGE, TRIAL = "_pipe_stage", "_pipe_trial"
 CHANGED = "the file has changed since its check"
 EXACT_BLOCKS = "use_strict_insert_block_limits"
