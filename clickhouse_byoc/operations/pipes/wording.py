@@ -30,6 +30,7 @@ def facts_of(pipe: Pipe) -> dict[str, str]:
     """Returns the known facts about the pipe by their names, except for the age of its figures."""
     status = pipe.status
     figures = {name.replace("_", " "): getattr(status.figures, name) for name in FIGURES}
+    figures["files identical"] = figures["files identical"] or None  # only earlier releases skipped
     ignored = status.notes.get(IGNORED_NOTE, "")
     is_unchecked = figures["files loaded"] is not None and figures["files overwritten"] is None
     facts = {

@@ -18,6 +18,8 @@ CODE = re.compile(r"\(([A-Z][A-Z0-9_]{3,})\)")
 BAD_RECORD, BAD_VALUE = "bad record", "Bad value: "
 """BAD_RECORD is followed by the path of a file and the cause, in hexadecimal."""
 NAMED_FILE = re.compile(rf"{BAD_RECORD} ((?:[0-9A-F]{{2}})+) ((?:[0-9A-F]{{2}})+)")
+READER_ERROR = re.compile(r"type: (?:parquet|avro)::\w+, e\.what\(\) = (?!IOError)")
+"""The libraries that read these formats raise errors without a code."""
 OMITTED = re.compile(r"Cannot insert NULL value into a column .*\(while reading header\)")
 LACKING_FIELD = "lacking field"
 """It is followed by the name of the field, in hexadecimal."""
@@ -89,7 +91,7 @@ def find_mismatch(place: Destination, columns: Collection[str]) -> Problem | Non
     """`columns` are those of the table. A queue whose table is gone waits without an error."""
     table = f"{place.database}.{place.table}"
     if not columns:
-        advice = "Rename it back or create it; rows that were loaded are not loaded again"
+        advice = "Rename it back, restore it or create it; loaded rows are not loaded again"
         return Problem(reason="NoTable", message=f"table {table} does not exist. {advice}")
     if missing := ", ".join(each.name for each in place.columns if each.name not in columns):
         message = f"table {table} lacks columns that the pipe fills: {missing}"
@@ -117,7 +119,8 @@ def is_passing(error: str) -> bool:
 
 def is_fault_of_file(error: str) -> bool:
     """Checks whether reading files has failed because of what one of them contains."""
-    return bool(NAMED_FILE.search(error)) or not (
+    is_damaged = not code_of(error) and READER_ERROR.search(error)
+    return bool(is_damaged or NAMED_FILE.search(error)) or not (
         is_passing(error) or code_of(error) in SURROUNDINGS
     )
 
@@ -159,4 +162,4 @@ def summary(error: str) -> str:
     if OMITTED.search(error):
         return f"the header lacks a column. {HEADER_CAUSES}. {LACK_ADVICE}"
     text = re.split(r",? Stack trace| \(version ", error)[0].rpartition("DB::Exception: ")[2]
-    return " ".join(text.split())[:MAX_ERROR_CHARS]
+    return " ".join(READER_ERROR.split(text)[-1].split())[:MAX_ERROR_CHARS]

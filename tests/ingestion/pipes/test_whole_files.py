@@ -12,7 +12,7 @@ from clickhouse_byoc.controller.pipes.file_loader import FileLoader
 from clickhouse_byoc.controller.pipes.file_writes import FileWriter
 from clickhouse_byoc.warehouses.pipes import loads
 from tests.ingestion.pipes.bucket_pipes import HASTY, errors_in, plain_table
-from tests.ingestion.pipes.files import KEYS, Folder
+from tests.ingestion.pipes.files import KEYS, Folder, written_as
 from tests.ingestion.pipes.lab import Lab
 from tests.ingestion.pipes.whole_files import (
     BLOCK_ROWS,
@@ -68,6 +68,19 @@ def test_a_bad_last_line_after_several_real_blocks_leaves_no_row(
     lab.until(lambda: lab.pipe(name).has_ended, "the pipe ends", within_s=120)
     lab.reach(name, "Failed", files_loaded=1, files_failed=1)
     assert lab.counts(name) == (rows, 1)
+
+
+@pytest.mark.parametrize("file_format", ["Parquet", "Avro"])
+def test_a_truncated_or_foreign_file_is_bad(lab: Lab, file_format: str) -> None:
+    name = f"cut{file_format.lower()}"
+    folder = Folder(lab=lab, name=name)
+    whole = written_as(lab, file_format, "SELECT number AS id, 'x' AS text FROM numbers(1000)")
+    for key, body in {"good": whole, "cut": whole[:-100], "foreign": b"hello"}.items():
+        folder.put(key, body)
+    plain_table(lab, name)
+    lab.create(name, folder.source(format=file_format), KEYS, settings=HASTY)
+    lab.reach(name, "Failed", files_loaded=1, files_failed=2)
+    assert lab.counts(name) == (1000, 1000)
 
 
 def test_a_file_that_overflows_the_stage_is_streamed(
