@@ -74,6 +74,12 @@ def test_the_table_can_be_named_with_its_database(byoc: Byoc, pipes: Pipes):
     assert (place.database, place.table) == ("shop", "orders")
 
 
+def test_a_tab_can_be_typed_with_a_backslash(byoc: Byoc, pipes: Pipes):
+    assert "one ASCII character" in byoc(*BUCKET, "--format", "CSV", "--delimiter", "||").err
+    byoc(*BUCKET, "--format", "CSV", "--delimiter", r"\t").ok()
+    assert pipes.get("events").source.delimiter == "\t"
+
+
 def test_overwritten_files_and_the_age_of_counts_are_shown(byoc: Byoc, play: Play):
     byoc(*BUCKET, "--continuous").ok()
     measured_at = f"{datetime.now(UTC) - timedelta(days=2):%Y-%m-%dT%H:%M:%SZ}"

@@ -70,6 +70,10 @@ def bucket(
 
     if access_key_id and role:
         raise UsageError("--access-key-id and --role exclude each other.", "Use one of them.")
+    delimiter = "\t" if delimiter == r"\t" else delimiter
+    if delimiter and len(delimiter.encode()) > 1:
+        remedy = r"Use one ASCII character, or \t for a tab."
+        raise UsageError(f"--delimiter {delimiter!r} is not valid.", remedy)
     authentication = "IAM_ROLE" if role else "IAM_USER" if access_key_id else "NONE"
     if url.startswith(BLOB_SCHEME):
         if access_key_id or role:

@@ -17,6 +17,7 @@ from clickhouse_byoc.warehouses.pipes.failures import find_mismatch, is_passing,
 from clickhouse_byoc.warehouses.pipes.fields import Layout, by_name
 from clickhouse_byoc.warehouses.pipes.kafka import START_NOTE
 from clickhouse_byoc.warehouses.pipes.reading import Problem
+from clickhouse_byoc.warehouses.server.creation import LONG_STATEMENTS
 
 Present = Mapping[str, str]
 """The parts that a replica has, with their comments."""
@@ -195,7 +196,7 @@ class QueueTables:
 
     def define(self, peer: Peer, statement: str) -> None:
         try:
-            self.sql.run(self.login, peer.address, statement)
+            self.sql.run(self.login, peer.address, statement, LONG_STATEMENTS)
         except RejectedError as error:
             if is_passing(str(error)):
                 raise

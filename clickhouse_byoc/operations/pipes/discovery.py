@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import ExitStack, closing, contextmanager, suppress
 from dataclasses import dataclass, field, replace
 from typing import Any
@@ -33,16 +33,11 @@ from clickhouse_byoc.warehouses.pipes.fields import (
     format_settings,
 )
 from clickhouse_byoc.warehouses.pipes.values import can_be_nullable, is_nullable
+from clickhouse_byoc.warehouses.server.statements import identifier
 
 ATTEMPTS = 3
 """Attempts to read messages. The first may end before the brokers have assigned partitions."""
 MAY_BE_TEXT = re.compile(r"Nullable\((U?Int64|Float64|Date)")
-AS_TEXTS = {
-    "input_format_csv_use_best_effort_in_schema_inference": 0,
-    "input_format_tsv_use_best_effort_in_schema_inference": 0,
-    "input_format_try_infer_datetimes": 0,
-    "input_format_allow_errors_ratio": 1,
-}
 ANY_WIDTH = {f"input_format_{each}_allow_variable_number_of_columns": 1 for each in ("csv", "tsv")}
 """Without these, inference fails at the empty lines that may end a file."""
 NO_ACCESS = re.compile(
@@ -55,6 +50,12 @@ CHECK_CSV = (
     "Check that the file is UTF-8, has rows, and has the same number of fields in each line, with"
     f" the same delimiter. Skip a title with {SKIP_TITLE}."
 )
+CHECK_JSON = (
+    "The data was read as JSONEachRow, which is the default. Set another format (--format), such as"
+    " CSVWithNames or Parquet, or check that the data is UTF-8."
+)
+NO_FILE = re.compile(r"Failed to get object info.*\b404\b|specified (key|blob) does not exist")
+CHECK_URL = "Check the URL: that of a folder ends with a slash (/)."
 DELIMITER_OPTION = "format_csv_delimiter"
 
 
@@ -86,6 +87,8 @@ class Replica:
             content=statement.encode(),
         )
         if not answer.is_success:
+            if NO_FILE.search(answer.text):
+                raise self.refusal("there is no such file.", CHECK_URL)
             remedy = CHECK_ACCESS if NO_ACCESS.search(answer.text) else ""
             raise self.refusal(summary(answer.text), remedy)
         return [json.loads(line) for line in answer.text.split("\n") if line]
@@ -163,8 +166,8 @@ def discover(
         return empty[0]
     if refusals[0].remedy:
         raise refusals[0]
-    is_csv = Layout(pipe=draft).format.startswith("CSV")
-    raise UnreadableError(refusals[0].problem, CHECK_CSV if is_csv else CHECK_DATA)
+    remedies = {"CSV": CHECK_CSV, "CSVWithNames": CHECK_CSV, "JSONEachRow": CHECK_JSON}
+    raise UnreadableError(refusals[0].problem, remedies.get(Layout(pipe=draft).format, CHECK_DATA))
 
 
 def lacks_delimiter(pipe: Pipe) -> bool:
@@ -200,9 +203,8 @@ def parts_of(replica: Replica, draft: Pipe) -> Iterator[Pipe]:
                 row["_path"] for row in replica.rows(samples.paths_query(draft), samples.INFERENCE)
             ]
         if not paths:
-            raise replica.refusal(
-                "no file with content matches its URL.", "Check the URL, or name the columns."
-            )
+            remedy = f"{CHECK_URL} To wait for files, name the columns."
+            raise replica.refusal("no file with content matches its URL.", remedy)
         for number, path in enumerate(paths if len(paths) > 1 else ()):
             one = replace(source, url=samples.url_of(source.url, path))
             yield replace(draft, source=one, name=f"{draft.name}-{number}")
@@ -243,12 +245,13 @@ def read_sample(replica: Replica, draft: Pipe) -> Discovery:
                 kind = roomy_type(" ".join(row["type"].split()), from_text=from_text)
                 types.setdefault(row["name"], kind)
         check_header(source.format, list(types))
-        texts = ambiguous_fields(replica, functions[0], types, inference) if from_text else ()
-        types |= {name: "Nullable(String)" for name in texts if name}
+        if from_text:
+            is_json = source.format == "JSONEachRow"
+            types = keep_texts(replica, functions[0], types, inference, is_json=is_json)
         columns = tuple(Column(name=name, type=kind) for name, kind in types.items())
         if source.format in WITH_HEADER:
             functions = [samples.bucket_function(draft, tables.structure(columns))]
-        elif source.format == "JSONEachRow":
+        elif from_text:
             options["schema_inference_hints"] = tables.structure(columns)
         rows = replica.rows(f"SELECT * FROM {functions[0]} LIMIT {samples.MAX_ROWS}", options)  # noqa: S608
     return Discovery(columns=columns, rows=tuple(rows))
@@ -257,6 +260,11 @@ def read_sample(replica: Replica, draft: Pipe) -> Discovery:
 def check_header(file_format: str, names: Sequence[str]) -> None:
     if file_format in WITH_HEADER and re.search("[\0\ufffd]", "".join(names)):
         raise InvalidRequestError("The header of the file is not UTF-8.", "Save the file as UTF-8.")
+    if file_format in BY_POSITION and "".join(names).startswith("\ufeff"):
+        raise InvalidRequestError(
+            "The file starts with a byte order mark and a header.",
+            f"Use the format {file_format}WithNames.",
+        )
     others = [words for each, words in DELIMITERS.items() if each in "".join(names[:1])]
     if file_format == "TabSeparatedWithNames" and len(names) == 1 and others:
         raise InvalidRequestError(
@@ -264,16 +272,32 @@ def check_header(file_format: str, names: Sequence[str]) -> None:
         )
 
 
-def ambiguous_fields(
-    replica: Replica, function: str, types: Mapping[str, str], options: Settings
-) -> list[str]:
-    """Files with semicolons come from countries in which a point separates thousands."""
-    names = [name for name, kind in types.items() if MAY_BE_TEXT.match(kind)]
-    if not names:
-        return []
+def keep_texts(
+    replica: Replica, function: str, types: Mapping[str, str], options: Settings, *, is_json: bool
+) -> dict[str, str]:
+    """Returns the types with a text, at any depth, wherever a number or a date would change a
+    value. Files with semicolons come from countries in which a point separates thousands."""
+    found = {
+        place: (kind, values)
+        for name, whole in types.items()
+        for place, kind, values in samples.scalars((name,), whole, f"[{identifier(name)}]")
+        # A number within a literal such as [1,2] cannot be read as a text.
+        if MAY_BE_TEXT.match(kind) and (is_json or len(place) == 1 or "Date" in kind)
+    }
+    if not found:
+        return dict(types)
+
+    def with_texts(places: Collection[samples.Place]) -> dict[str, str]:
+        return {name: samples.with_texts((name,), kind, places) for name, kind in types.items()}
+
+    hints = tables.structure(Column(name=n, type=kind) for n, kind in with_texts(found).items())
     may_group = options.get(DELIMITER_OPTION) == ";"
-    query = samples.ambiguous_fields_query(function, names, may_group=may_group)
-    return list(replica.rows(query, {**options, **AS_TEXTS})[0]["names"])
+    query = samples.ambiguous_values_query(function, found, hints, may_group=may_group)
+    rows, places = (
+        replica.rows(query, {**options, "input_format_allow_errors_ratio": 1}),
+        list(found),
+    )
+    return with_texts({places[int(row["position"])] for row in rows})
 
 
 def add_collection(

@@ -1,15 +1,16 @@
 """SQL that infers the columns of a source, and reads its first rows."""
 
 import re
-from collections.abc import Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from urllib.parse import quote, unquote, urlsplit
 
 from clickhouse_byoc.contract.pipes.model import Pipe
 from clickhouse_byoc.contract.pipes.sources import BucketSource, KafkaSource
 from clickhouse_byoc.warehouses.pipes.fields import Settings
+from clickhouse_byoc.warehouses.pipes.nested import container_of
 from clickhouse_byoc.warehouses.pipes.tables import QUEUE, Names, function_name
-from clickhouse_byoc.warehouses.pipes.values import DAY_OR_MONTH
+from clickhouse_byoc.warehouses.pipes.values import is_misread, is_nullable, text_reader
 from clickhouse_byoc.warehouses.server.statements import identifier, literal
 
 MAX_MESSAGES, MAX_ROWS = 100, 10
@@ -17,6 +18,10 @@ MAX_SAMPLE_BYTES = 100_000
 """The samples have to fit into one statement in hexadecimal."""
 MAX_FILES, MAX_LINES, MAX_LINE_BYTES = 10, 200, 50_000
 PADDED, GROUPED = "^[-+]?0[0-9]", "^[-+]?[1-9][0-9]{0,2}[.][0-9]{3}$"
+IDENTIFIER = "^[+]|^-?[0-9]{21,}$"
+"""Matches a telephone number, or more digits than an inferred integer has."""
+Place = tuple[str, *tuple[int, ...]]
+"""The name of a field, and the position of a type within each container on the way to a scalar."""
 SAMPLED_ROWS = 25_000
 SAMPLE_WAIT_MS = 5000
 INFERENCE: Settings = {
@@ -24,6 +29,8 @@ INFERENCE: Settings = {
     "schema_inference_use_cache_for_s3": 0,
     "schema_inference_use_cache_for_azure": 0,
     "max_execution_time": 60,
+    "max_query_size": 1 << 24,
+    "max_ast_elements": 10**6,
     "s3_retry_attempts": 2,
 }
 
@@ -101,20 +108,67 @@ def messages_functions(source: KafkaSource, messages: Sequence[str]) -> list[str
     return [f"format({source.format}, unhex('{'0A'.join(chosen)}'))"]
 
 
-def ambiguous_fields_query(function: str, names: Sequence[str], *, may_group: bool) -> str:
-    """Selects the fields that have to stay texts: the postal code 01067, or the date
-    01/02/2026. With `may_group`, so does 1.200, unless another value shows a decimal point."""
+def scalars(place: Place, kind: str, values: str) -> Iterator[tuple[Place, str, str]]:
+    """Yields the place and type of each scalar in a type, with SQL for the array of its values.
+    `values` is that array for the type itself. The keys of maps are left out."""
+    shape = container_of(kind)
+    if not shape.types:
+        yield place, kind, values
+    for n, each in enumerate(shape.types):
+        item = f"_pipe_item{len(place)}"
+        if shape.family == "Tuple":
+            inner = f"arrayMap({item} -> tupleElement(assumeNotNull({item}), {n + 1}), {values})"
+        elif n == len(shape.types) - 1:
+            # A tuple keeps arrayFlatten from reaching into an inner array.
+            elements = f"mapValues({item})" if shape.family == "Map" else item
+            wrapped = f"arrayMap({item} -> arrayZip({elements}), {values})"
+            inner = f"tupleElement(arrayFlatten({wrapped}), 1)"
+        else:
+            continue
+        yield from scalars((*place, n), each, inner)
 
-    def is_ambiguous(name: str) -> str:
-        text = f"toString({identifier(name)})"
-        has_point = f"position({text}, '.') > 0 AND NOT match({text}, '{GROUPED}')"
-        groups = f" OR max(match({text}, '{GROUPED}')) AND NOT max({has_point})" * may_group
-        is_padded = f"match({text}, '{PADDED}') AND NOT match({text}, '[0-9][-/.:][0-9]+[-/.:]')"
-        return f"max({is_padded} OR match({text}, '{DAY_OR_MONTH}')){groups}"
 
-    found = ", ".join(f"if({is_ambiguous(name)}, {literal(name)}, '')" for name in names)
-    sample = f"SELECT * FROM {function} LIMIT {SAMPLED_ROWS}"  # noqa: S608 - quoted
-    return f"SELECT [{found}] AS names FROM ({sample})"  # noqa: S608
+def with_texts(place: Place, kind: str, texts: Collection[Place]) -> str:
+    """Returns the type with a text at each of the given places."""
+    if place in texts:
+        return "Nullable(String)"
+    if not (shape := container_of(kind)).types:
+        return kind
+    types = tuple(with_texts((*place, n), each, texts) for n, each in enumerate(shape.types))
+    own = str(replace(shape, types=types))
+    return f"Nullable({own})" if is_nullable(kind) else own
+
+
+def ambiguous_values_query(
+    function: str, found: Mapping[Place, tuple[str, str]], hints: str, *, may_group: bool
+) -> str:
+    """Selects the positions in `found` of the scalars that have to stay texts: those that a strict
+    pipe would reject, and codes such as 01067 or +4930123. With `may_group`, so does 1.200, unless
+    another value shows a decimal point. `found` has the type and the SQL of `scalars`, and
+    `hints` is a structure that reads them as texts."""
+    kinds = [kind for kind, _ in found.values()]
+    rejected = [
+        f"has({[n for n, each in enumerate(kinds) if each == kind]}, _pipe_place)"
+        f" AND {is_misread('_pipe_text', reader)}"
+        for kind in dict.fromkeys(kinds)
+        if (reader := text_reader(kind, "_pipe_text"))
+    ]
+    is_padded = (
+        f"match(_pipe_text, '{PADDED}') AND NOT match(_pipe_text, '[0-9][-/.:][0-9]+[-/.:]')"
+    )
+    is_text = " OR ".join((is_padded, f"match(_pipe_text, '{IDENTIFIER}')", *rejected))
+    is_grouped = f"match(_pipe_text, '{GROUPED}')"
+    has_point = f"position(_pipe_text, '.') > 0 AND NOT {is_grouped}"
+    groups = f" OR max({is_grouped}) AND NOT max({has_point})" * may_group
+    texts = ", ".join(f"CAST({values}, 'Array(Nullable(String))')" for _, values in found.values())
+    sample = f"SELECT [{texts}] AS _pipe_all FROM {function} LIMIT {SAMPLED_ROWS}"  # noqa: S608
+    pair = f"arrayJoin(arrayZip(range({len(found)}), _pipe_all))"
+    pairs = f"SELECT ({pair} AS pair).1 AS _pipe_place, arrayJoin(pair.2) AS _pipe_text"
+    return (
+        f"SELECT _pipe_place AS position FROM ({pairs} FROM ({sample})) GROUP BY _pipe_place"  # noqa: S608
+        f" HAVING max(_pipe_text != '' AND ({is_text})){groups}"
+        f" SETTINGS max_block_size = 1000, schema_inference_hints = {literal(hints)}"
+    )
 
 
 def columns_query(pipe: Pipe) -> str:

@@ -23,6 +23,20 @@ EXACT_FLOATS = {"Float32": 2**24, "Float64": 2**53}
 """Each type holds all integers below this one."""
 DAY_OR_MONTH = "^(0?[1-9]|1[0-2])[-/](0?[1-9]|1[0-2])[-/][0-9]"
 """Matches a date such as 01/02/2026. The server would take the first number for the day."""
+NO_HOUR = "(2[5-9]|[3-9][0-9])"
+NO_TIME = "|".join(
+    (
+        f"([^:0-9]|^|[0-9]{{4}}:)({NO_HOUR}:|24:[0:]*[1-9])|:[6-9][0-9]",
+        f"^([0-9]{{8}}|[-/.0-9]{{10}})[T ]({NO_HOUR}|24[0-9]*[1-9]|([0-9]{{2}}){{1,2}}[6-9][0-9])",
+        f"^[0-9]{{8}}(({NO_HOUR}|24)[0-9]{{4}}|[0-9]{{2}}[6-9][0-9]{{3}})([^0-9]|$)",
+        "^[0-9]{12}[6-9][0-9]([^0-9]|$)",
+        "^[0-9]{4}([-/.]([0-9]+[-/.])?00|(00[0-9]{2}|[0-9]{2}00)([0-9]{6})?([T ]|$))",
+    )
+)
+"""Matches a clock such as 25:61, with or without colons, and a month or day 00. The server would
+roll them over."""
+FIXED_ZONE = "'Etc/GMT+12'"
+"""No zone with daylight saving time has this offset."""
 
 
 @dataclass(frozen=True)
@@ -67,11 +81,10 @@ def text_reader(type_name: str, text: str, *, may_cut: bool = False) -> Reader |
     if name in EXACT_FLOATS:
         is_finite = f"isFinite({cast}) OR NOT match({text}, '[0-9]')"
         digits = f"toString({cast}), toString(accurateCastOrNull({cast}, 'Int256'))"
-        is_kept = f"NOT match({text}, '^-?[0-9]+$') OR has([{digits}], {text})"
+        is_kept = f"NOT match({text}, '^[-+]?[0-9]+$') OR has([{digits}], replace({text}, '+', ''))"
         is_small = f"abs({cast}) < {EXACT_FLOATS[name]}"
-        return Reader(
-            cast, is_finite if may_cut else f"{is_small} OR (({is_finite}) AND ({is_kept}))"
-        )
+        exact = f"({is_small} OR (({is_finite}) AND ({is_kept}))) AND {is_true_zero(cast, text)}"
+        return Reader(cast, is_finite if may_cut else exact)
     if found := DECIMAL.fullmatch(name):
         scale = int(found[3])
         whole, rest = int(found[1] or DIGITS[found[2]]) - scale, "[0-9]" if may_cut else "0"
@@ -79,7 +92,10 @@ def text_reader(type_name: str, text: str, *, may_cut: bool = False) -> Reader |
         scientific = (
             f"match({text}, '[eE]') AND toFloat64(toString({cast})) = toFloat64OrNull({text})"
         )
-        return Reader(cast, f"{fits} OR {scientific}")
+        has_digit = f"({cast} != 0 OR match({text}, '^[-+.]*[0-9]'))"  # the parser takes - for 0
+        return Reader(
+            cast, f"({fits} OR {scientific} AND {is_true_zero(cast, text)}) AND {has_digit}"
+        )
     if name in ("Date", "Date32"):
         parsed = f"toString(parseDateTime64BestEffortOrNull({text}, 0, 'UTC'))"
         same = f"{parsed} LIKE concat(toString({cast}), ' {'%' if may_cut else '00:00:00'}')"
@@ -87,6 +103,27 @@ def text_reader(type_name: str, text: str, *, may_cut: bool = False) -> Reader |
     if found := MOMENT.fullmatch(name):
         return moment_reader(name, text, found[1], found[2], may_cut=may_cut)
     return None
+
+
+def is_true_zero(number: str, text: str) -> str:
+    """Returns a condition that fails if a number such as 1e-999 has become 0."""
+    return f"({number} != 0 OR NOT match({text}, '^[-+0.]*[1-9]'))"
+
+
+def is_real_time(text: str, parsed: str, zone: str, *, may_cut: bool) -> str:
+    """Returns a condition that the time exists. Only a text that differs from the printed time
+    pays for the patterns and for a second parse."""
+    is_same = f"startsWith(toString({parsed}), replaceOne(left({text}, 19), 'T', ' '))"
+    exists = f"NOT match({text}, '{NO_TIME}')"
+    if may_cut:
+        return f"({is_same} OR {exists})"
+    if zone != UTC:
+        # In another zone, a text with an offset is the same instant, and any other the same clock.
+        other = f"parseDateTime64BestEffortOrNull({text}, {MICROSECONDS}, {FIXED_ZONE})"
+        is_kept = f"{other} = {parsed} OR toString({other}) = toString({parsed})"
+        exists += f" AND ({zone or 'timezone()'} = {UTC} OR {is_kept})"
+    # 2026 and 202601 are hardly seconds of 1970, but 0 is a usual placeholder.
+    return f"(length({text}) < 4 OR length({text}) > 7 AND ({is_same} OR {exists}))"
 
 
 def moment_reader(name: str, text: str, digits: str, zone: str, *, may_cut: bool) -> Reader:
@@ -107,6 +144,7 @@ def moment_reader(name: str, text: str, digits: str, zone: str, *, may_cut: bool
     is_recent = f"startsWith({text}, '20') AND substring({text}, 5, 1) = '-'"  # a cheap check
     is_clear = "1" if may_cut else f"NOT match({text}, '{DAY_OR_MONTH}')"
     exact = f"({is_recent} OR length({text}) < 8 OR ({has_year} OR {is_usual}) AND {is_clear})"
+    exact += f" AND {is_real_time(text, wide, zone, may_cut=may_cut)}"
     if precision > MICROSECONDS:
         return Reader(value, exact)
     if may_cut:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import json
+
 import pytest
 
 from clickhouse_byoc.contract.pipes.objects import pipe_from
@@ -11,11 +13,16 @@ from tests.ingestion.pipes.bucket_pipes import HASTY, errors_in, plain_table
 from tests.ingestion.pipes.files import KEYS, Folder
 from tests.ingestion.pipes.inferred_tables import create_inferred, rows
 from tests.ingestion.pipes.lab import Lab
+from tests.ingestion.pipes.refusals import refusal
 
 FILES = {
     "semicolons": ("id;city;n\n1;Paris;10\n", "1|Paris|10"),
     "tabs": ("id\tcity\tn\n1\tLe Mans, FR\t10\n", "1|Le Mans, FR|10"),
     "blanks": ("id,zip\n1,01067\n\n\n", "1|01067"),
+    "codes": (
+        "id,phone,code\n1,+4930123,12345678901234567890123\n",
+        "1|+4930123|12345678901234567890123",
+    ),
     "german": (
         "\ufeffid;city;sum;n;day\r\n1;Köln;12,50;1.200;01/02/2026\r\n",
         "1|Köln|12,50|1.200|01/02/2026",
@@ -47,7 +54,8 @@ def test_a_delimiter_needs_no_option(lab: Lab, name: str) -> None:
         ("CSVWithNames", "id,text\n1,x\n".encode("utf-16"), "UTF-8"),
         ("CSV", "1;12,50\n2;7,25\n", "--delimiter"),
         ("TabSeparatedWithNames", "id;text\n1;x\n", "CSVWithNames"),
-        ("JSONEachRow", "id,text\n1,x\n", "format"),
+        ("CSV", "\ufeffid,name\n1,a\n2,b\n", "CSVWithNames"),
+        ("JSONEachRow", "id,text\n1,x\n", "JSONEachRow, which is the default"),
         ("Parquet", "id,text\n1,x\n", "format"),
     ],
 )
@@ -70,6 +78,36 @@ def test_only_a_source_that_does_not_open_gets_the_hint_about_credentials(lab: L
     with pytest.raises(InvalidRequestError) as refused:
         columns_of(lab, source)
     assert "credentials" in refused.value.remedy
+
+
+def test_a_folder_without_its_slash_is_no_file(lab: Lab) -> None:
+    folder = Folder(lab=lab, name="slashless")
+    folder.add("1.json")
+    source = folder.source()
+    source["bucket"]["url"] = source["bucket"]["url"].removesuffix("/*")
+    with pytest.raises(InvalidRequestError, match="no such file") as refused:
+        columns_of(lab, source)
+    assert "folder ends with" in refused.value.remedy
+    assert "no such file" in refusal(lab, source)
+
+
+def test_a_header_that_the_format_does_not_announce_names_the_columns(lab: Lab) -> None:
+    folder = Folder(lab=lab, name="unannounced")
+    folder.put("1.csv", "id,zip\n1,01067\n2,10115\n")
+    found = columns_of(lab, folder.source(format="CSV"))
+    assert found == {"id": "Nullable(Int64)", "zip": "Nullable(String)"}
+
+
+def test_inferred_types_hold_the_values_at_any_depth(lab: Lab) -> None:
+    folder = Folder(lab=lab, name="deep_texts")
+    inner = {"d": "01/02/2026", "day": "2026-01-05", "f": [[1.5, 2**53 + 1]]}
+    record = {"id": 1, "o": inner, "items": [{"at": "2026-01-05 25:61:00"}]}
+    folder.put("1.json", json.dumps(record))
+    create_inferred(lab, "deep_texts", folder.source(), settings=HASTY)
+    lab.reach("deep_texts", "Completed")
+    assert rows(lab, "deep_texts", "o.d, toTypeName(o.day), o.f[1][2], items[1].at") == [
+        f"01/02/2026|Nullable(Date32)|{2**53 + 1}|2026-01-05 25:61:00"
+    ]
 
 
 @pytest.mark.parametrize("bad_name", ["a bad.csv", "z bad.csv"])

@@ -89,6 +89,41 @@ def test_texts(lab: Lab, file_format: str, kind: str) -> None:
     assert 0 < sum(not problem for _, problem in found) < RECORDS
 
 
+NO_TIMES = (
+    *("2026-01-05 25:61:00", "2026-01-05 10:99:00", "2026-01-05T10:00:61Z", "2026-01-05 24:30:00"),
+    *("2026-01-05 25", "5 Jan 2026 25:00", "20260105T106100", "20260105100061", "2026-00-00"),
+    *("2026", "202601", "46027"),
+)
+TIMES = (
+    *("2026-01-05 23:59:59", "2026-01-05T10:30:45+05:30", "2026-03-29T02:30:00Z", "2026-01-05"),
+    *("Mon, 28 Jan 1985 10:59:00 GMT", "28 January 1985", "20260105235959", "20260105T103045"),
+    *("2026-10-25 02:30:00", "2026-01-05 24:00:00", "1767607299", "0"),
+)
+
+
+@pytest.mark.parametrize(
+    ("kind", "good", "bad"),
+    [
+        (
+            "Decimal(10, 2)",
+            ("0", "-0.00", ".5", "5.", "+1", "1e2"),
+            ("-", ".", "+", "-.", "1e-999"),
+        ),
+        ("Float64", ("0", "-0.0", "0e5", "1e-300", "nan"), ("1e-999", "-", f"+{2**53 + 1}")),
+        ("Float32", ("0.001",), ("1e-50",)),
+        ("DateTime('UTC')", (*TIMES, "2026-03-29 02:30:00"), NO_TIMES),
+        ("DateTime('Europe/Berlin')", TIMES, (*NO_TIMES, "2026-03-29 02:30:00")),
+        ("DateTime64(3)", (*TIMES, "1767607200.567", "1767607299999"), NO_TIMES),
+        ("DateTime64(9, 'America/New_York')", TIMES[:-1], ("8 Mar 2026 02:30", *NO_TIMES)),
+    ],
+)
+def test_texts_that_the_parser_would_make_into_another_value(lab: Lab, kind, good, bad) -> None:
+    texts = (*good, *bad)
+    data = literal(write("CSVWithNames", [{"value": each} for each in texts]))
+    found = zip(texts, read(lab, "CSVWithNames", kind, data), strict=True)
+    assert tuple(text for text, (_, problem) in found if problem) == bad
+
+
 @pytest.mark.parametrize("kind", RANGES)
 @pytest.mark.parametrize("file_format", ["Parquet", "Avro"])
 def test_numbers_of_a_wider_type(lab: Lab, file_format: str, kind: str) -> None:
