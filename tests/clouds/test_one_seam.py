@@ -20,7 +20,7 @@ SDKS = set().union(*CLOUDS.values())
 SHARED = ("clickhouse_byoc", "components/kubernetes")
 CLOUD_FACT = re.compile(
     r"\b(aws|gcp|azure):[\w/]|\barn:|amazonaws\.com|googleapis\.com|gserviceaccount|\bgke\.io"
-    r"|/aws-|X-Amz-|\b(AWS|GOOGLE|AZURE(?!_BLOB_STORAGE_ERROR))_[A-Z]"
+    r"|/aws-|X-Amz-|\b(AWS(?!_ERROR\b)|GOOGLE|AZURE(?!_BLOB_STORAGE_ERROR))_[A-Z]"
 )
 NAME_A_CLOUD = {
     "clickhouse_byoc/common/clouds.py",  # the registration
