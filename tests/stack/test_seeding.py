@@ -67,7 +67,8 @@ def test_a_service_that_has_missed_much(stack: Checkout, lake: Lake) -> None:
         within_s=WITHIN_S,
         what="the stop",
     )
-    lake.run("INSERT INTO slow SELECT number, randomString(10000) FROM numbers(10000)", "primary")
+    rows = "SELECT number, randomString(10000) FROM numbers(10000)"
+    lake.run(f"INSERT INTO slow SETTINGS insert_quorum = 0 {rows}", "primary")  # no copy is awaited
     time.sleep(Limits().synced_delay.total_seconds())  # or it counts as in sync
     edit_service(stack, "reports", desired="Running")
     await_replacement(stack, old)

@@ -264,4 +264,5 @@ def running_lab(
         finally:
             ending.set()
             controller.join()
-            lab.restart_controller()
+            for loader in drivers[SourceKind.BUCKET].loaders.values():
+                loader.end()
