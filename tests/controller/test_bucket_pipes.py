@@ -29,7 +29,7 @@ class FakeReplicas:
             return [{"query_id": "a"}] * (self.listing.is_set() and not self.killed.is_set())
         return [{"name": "id"}] if "system.columns" in statement else []
 
-    def run(self, login, address, statement):
+    def run(self, login, address, statement, settings=None):
         if statement.startswith("KILL") and self.listing.is_set():
             self.killed.set()
 
