@@ -76,6 +76,7 @@ from clickhouse_byoc.sql.mutations import (
 )
 from clickhouse_byoc.sql.recognition import is_insert, without_rows
 from clickhouse_byoc.sql.refusals import BAD_ARGUMENTS, NETWORK_ERROR, SCHEMA_VERBS, next_form
+from clickhouse_byoc.sql.renaming import check_not_loading, renames_column
 from clickhouse_byoc.sql.scopes import Scope, scope_of
 from clickhouse_byoc.sql.sources import (
     SYNC_TIMEOUT_S,
@@ -229,6 +230,10 @@ async def prepare_change(client: Client, statement: Statement) -> Form:
     """Each replica evaluates the subqueries of a mutation itself, and the first result counts for
     all. So only replicas that have the client's rows may run it. Each replica also detaches the
     parts that it has, and forgets the inserts and mutations that were still queued for them."""
+    if renames_column(statement):
+        table, *_ = await client.ask(changed_tables(statement, client.context))
+        for replica in (client.replica, *client.other_writers()):
+            await client.wait_for(client.ask_replica(replica, check_not_loading(table)))
     if uses_local_parts(statement):
         tables = (await client.ask(find_sources(statement, client.context))).replicated
         others = client.other_writers() if detaches(statement) else ()

@@ -239,7 +239,7 @@ def test_messages_wait_while_a_column_has_another_name(lab: Lab, broker: Broker)
     topic = new_topic(lab, broker, "renamed")
     lab.create("renamed", topic.source())
     lab.reach("renamed", "Running")
-    lab.await_ids("renamed", 100)  # docs/pipes.md: an insert must not overlap with the rename
+    lab.await_ids("renamed", 100)  # the lab has no ingress, which would refuse the rename
     with lab.lock:  # the messages are read before the controller looks
         lab["a"].query("ALTER TABLE renamed RENAME COLUMN text TO body")
         topic.send(100)
