@@ -215,10 +215,13 @@ def test_an_equal_part_does_not_stay_detached_without_an_error(ingress):
     loader = log_in_with(ingress, "attacher", grants)
     for partition in (1, 2):
         sql(f"ALTER TABLE twins DETACH PARTITION {partition}")
+    refusal = r"still detached.*deduplication_window to 0"
+    # This goes first: the other replica attaches any twin, and then has other detached parts.
+    with pytest.raises(QueryError, match=refusal):
+        loader("ALTER TABLE twins ATTACH PARTITION 2")
     sql("ALTER TABLE twins ATTACH PART '1_0_0_0'")
-    for send, what in ((sql, "PART '1_1_1_0'"), (loader, "PARTITION 2")):
-        with pytest.raises(QueryError, match=r"still detached.*deduplication_window to 0"):
-            send(f"ALTER TABLE twins ATTACH {what}")
+    with pytest.raises(QueryError, match=refusal):
+        sql("ALTER TABLE twins ATTACH PART '1_1_1_0'")
 
 
 def test_a_partition_of_another_table_is_attached_as_often_as_asked(ingress, servers):
