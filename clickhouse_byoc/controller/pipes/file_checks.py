@@ -20,6 +20,7 @@ from clickhouse_byoc.warehouses.pipes.failures import (
 )
 from clickhouse_byoc.warehouses.pipes.fields import (
     ALLOW_MISSING,
+    CONVERTED_NOTE,
     LONG_NOTE,
     SPARSE_NOTE,
     WITH_HEADER,
@@ -70,7 +71,7 @@ class FileChecker:
     ) -> Iterator[Checked]:
         with ThreadPoolExecutor(MAX_PARALLEL_READS) as pool:
             schemas = list(pool.map(lambda each: self.read_schema(each, layout), files))
-        groups: dict[str, list[File]] = defaultdict(list)
+        groups: dict[tuple[str, str], list[File]] = defaultdict(list)
         for file, schema in zip(files, schemas, strict=True):
             if isinstance(schema, str):
                 # The parser names the cause better. If it finds none, the file still has to wait.
@@ -89,9 +90,10 @@ class FileChecker:
                 continue
             place = f"{file.key}, which lacks {', '.join(lacking)}" if lacking else file.key
             self.ignored.update({name: place for name in unknown if name not in self.ignored})
-            groups[longs].append(file)
-        for longs, group in groups.items():
-            yield from self.check_rows(group, noted(layout, LONG_NOTE, longs), stage=stage)
+            groups[longs, json.dumps(file_schemas.converted_paths(layout, schema))].append(file)
+        for (longs, converted), group in groups.items():
+            own = noted(noted(layout, LONG_NOTE, longs), CONVERTED_NOTE, converted)
+            yield from self.check_rows(group, own, stage=stage)
 
     def read_schema(self, file: File, layout: Layout) -> file_schemas.Schema | str:
         """Returns the error if the file is at fault."""

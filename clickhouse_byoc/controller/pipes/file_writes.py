@@ -12,10 +12,17 @@ from clickhouse_byoc.controller.pipes.session import Session
 from clickhouse_byoc.controller.pipes.source import PipeRefusedError
 from clickhouse_byoc.warehouses.pipes import loads, targets
 from clickhouse_byoc.warehouses.pipes.failures import MAY_BE_LOADED
-from clickhouse_byoc.warehouses.pipes.fields import LONG_NOTE, SPARSE_NOTE, Layout, Settings
+from clickhouse_byoc.warehouses.pipes.fields import (
+    CONVERTED_NOTE,
+    LONG_NOTE,
+    SPARSE_NOTE,
+    Layout,
+    Settings,
+)
 from clickhouse_byoc.warehouses.pipes.loads import Load
 from clickhouse_byoc.warehouses.pipes.tables import Names
 
+NOTES = (CONVERTED_NOTE, LONG_NOTE, SPARSE_NOTE)
 GONE = f"the file was changed or deleted before its load could be completed. {MAY_BE_LOADED}"
 FORGOTTEN = (
     "its load was interrupted for longer than the deduplication window of a table. " + MAY_BE_LOADED
@@ -43,7 +50,7 @@ class FileWriter:
             token=uuid.uuid4().hex,
             files=checked.files,
             blocks=blocks,
-            notes={name: pipe.status.notes.get(name, "[]") for name in (LONG_NOTE, SPARSE_NOTE)},
+            notes={name: pipe.status.notes.get(name, "[]") for name in NOTES},
             format_options=dict(pipe.format_options),
             hash_folders=self.ledger.existing(prepare_targets(self.session, pipe)),
         )

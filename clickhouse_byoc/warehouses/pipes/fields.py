@@ -20,6 +20,7 @@ from clickhouse_byoc.warehouses.pipes.values import (
     Reader,
     bare_type,
     can_be_nullable,
+    converted_reader,
     is_misread,
     is_nullable,
     text_reader,
@@ -70,6 +71,8 @@ SPARSE_NOTE = "fieldsThatRecordsOmit"
 """This note has the fields that JSON records may leave out, as a JSON array."""
 LONG_NOTE = "fieldsWithLargeIntegers"
 """This note has the Avro fields whose integers a Float64 would round, as a JSON array."""
+CONVERTED_NOTE = "fieldsWithOtherNumbers"
+"""This note of a load has the paths whose numbers the file's reader would round or wrap."""
 LARGE_FIELD = "large integer in"
 """This error holds a batch of messages back. The name of a field follows, in hexadecimal."""
 MAX_TYPE_CHARS = 60
@@ -186,10 +189,12 @@ class Layout:
             return self.checked_field(number, name, column)
         return plain_field(name, column)
 
-    def typed(self, name: str, kind: str, given: str) -> tuple[str, Reader]:
+    def typed(self, name: str, path: str, kind: str, given: str) -> tuple[str, Reader]:
         """No type takes both an Avro long and a double exactly, and Int64 cuts fractions without
         an error. So a field is read as Float64 until it has shown a large long."""
         wide, strict = "Int128", self.pipe.strict
+        if path in names_noted(self.pipe, CONVERTED_NOTE):
+            return converted_reader(kind, given, self.format)
         if self.format.startswith("Avro"):
             is_small = strict and name not in names_noted(self.pipe, LONG_NOTE)
             wide = "Float64" if is_small else "Int64"
@@ -198,21 +203,22 @@ class Layout:
     def nested_field(self, name: str, column: Column) -> Field:
         is_json, strict = self.format == "JSONEachRow", self.pipe.strict
 
-        def leaf(kind: str, given: str) -> tuple[str, Reader]:
+        def leaf(path: str, kind: str, given: str) -> tuple[str, Reader]:
             if not is_json:
-                return self.typed(name, kind, given)
+                return self.typed(name, path, kind, given)
             reader = text_reader(kind, given, may_cut=not strict)
             own = bare_type(kind) if can_be_nullable(kind) else ""
             return ("String", reader) if reader else (own, Reader(given))
 
-        def large(kind: str, given: str) -> tuple[str, Reader]:
-            read_as, _ = leaf(kind, given)
+        def large(path: str, kind: str, given: str) -> tuple[str, Reader]:
+            read_as, _ = leaf(path, kind, given)
             condition = is_rounded(kind, read_as, given)
             return read_as, Reader(given, f"NOT {condition}") if condition else Reader(given)
 
         checker = NestedReader(leaf=leaf, rejects_null=strict, may_omit_fields=is_json)
-        found = checker.convert(column.type, raw(name))
-        rounded = replace(checker, leaf=large, rejects_null=False).convert(column.type, raw(name))
+        found = checker.convert(name, column.type, raw(name))
+        checker = replace(checker, leaf=large, rejects_null=False)
+        rounded = checker.convert(name, column.type, raw(name))
         kind = shorten(column.type, MAX_TYPE_CHARS, placeholder=" ...")
         cannot = literal(f"column {column.name} of type {kind} cannot hold ")
         problems = {
@@ -249,7 +255,7 @@ class Layout:
         is_optional = not strict or bool(default) or name in self.folders
         # Beside containers the parser accepts NULL, which must not be taken for a lacking field.
         takes_null = is_nullable(kind) or (self.requires_fields and self.has_containers)
-        wide, _ = self.typed(name, kind, "")
+        wide, _ = self.typed(name, name, kind, "")
         read_as, given, clause = "String" if as_text else wide, raw(name), ""
         if as_text and self.format in WITH_HEADER and not is_optional:
             # Only a column that is not Nullable makes the server refuse a file that lacks it.
@@ -270,7 +276,7 @@ class Layout:
             message = f"concat({cannot}, left({text_alias}, 100))"
             problems[is_misread(text_alias, reader)] = message
         if not as_text:
-            _, typed = self.typed(name, kind, given)
+            _, typed = self.typed(name, name, kind, given)
             if rounded := is_rounded(kind, wide, given):
                 problems[rounded] = literal(LARGE_NUMBER + name)
             if typed != Reader(given):

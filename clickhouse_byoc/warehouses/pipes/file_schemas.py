@@ -19,12 +19,18 @@ from clickhouse_byoc.warehouses.pipes.fields import (
 )
 from clickhouse_byoc.warehouses.pipes.nested import JSON_STEP, leaves, unknown_keys
 from clickhouse_byoc.warehouses.pipes.tables import Names, function_name
-from clickhouse_byoc.warehouses.pipes.values import DECIMAL, MOMENT
+from clickhouse_byoc.warehouses.pipes.values import (
+    DECIMAL,
+    EXACT_FLOATS,
+    LONG_INTEGER,
+    MOMENT,
+    bare_type,
+)
 from clickhouse_byoc.warehouses.server.statements import identifier, literal
 
 Schema = Mapping[str, str]
-"""The paths of a file's fields, such as `user.name`. In Avro, each has the type of its values. In
-JSON, the only nested paths are those that the pipe does not read."""
+"""The paths of a file's fields, such as `user.name`. In Avro and Parquet, each has the type of its
+values. In JSON, the only nested paths are those that the pipe does not read."""
 MAX_HEADER_BYTES, MAX_NAMES, ALL_RECORDS = 1 << 19, 10_000, 1 << 62
 READ_TIMEOUT_S = 20
 PARQUET_WRAPPER = re.compile(
@@ -36,10 +42,12 @@ AVRO_SCHEMA = (
     " position(header, 'avro.schema')))[1])]"
 )
 """DESCRIBE takes no filter, so the schema is cut out of the header, which a zero byte ends."""
+PARQUET_SCHEMA = "any(arrayMap(c -> concat(c.physical_type, ' ', c.path), columns))"
+INTEGERS, FLOATS = ("int", "long", "INT32", "INT64"), ("FLOAT", "DOUBLE")
 FIRST_LINE = f"groupArray(hex(left(line, {MAX_HEADER_BYTES})))"
 READERS = {
     "JSONEachRow": ("JSONAsString", "json String", "", ALL_RECORDS),
-    "Parquet": ("ParquetMetadata", "", "any(arrayMap(c -> c.path, columns))", 1),
+    "Parquet": ("ParquetMetadata", "", PARQUET_SCHEMA, 1),
     "Avro": ("RowBinary", "byte UInt8", AVRO_SCHEMA, MAX_HEADER_BYTES),
     **dict.fromkeys(WITH_HEADER, ("LineAsString", "line String", FIRST_LINE, 1)),
 }
@@ -103,7 +111,8 @@ def schema_from(layout: Layout, found: Sequence[str]) -> Schema:
         cells = next(csv.reader([line], delimiter=separator, skipinitialspace=True))
         return {cell.strip(): "" for cell in cells}
     if layout.format == "Parquet":
-        found = [PARQUET_WRAPPER.sub("", path) for path in found]
+        columns = (each.partition(" ") for each in found)
+        return {PARQUET_WRAPPER.sub("", path): kind for kind, _, path in columns}
     return dict.fromkeys(found, "")
 
 
@@ -176,6 +185,19 @@ def wrong_conversions(layout: Layout, schema: Schema) -> Iterator[str]:
             if is_converted_wrongly(kind := schema.get(path, ""), read_as):
                 own = f" of the field {path}" if path != each.column.name else ""
                 yield f"the Avro type {kind}{own} changes its values in column {each.column.name}"
+
+
+def converted_paths(layout: Layout, schema: Schema) -> list[str]:
+    """Returns the paths whose numbers the server's reader would round or wrap without a trace."""
+    kinds = {path.lower(): kind for path, kind in schema.items()} | dict(schema)
+    found = []
+    for each in layout.read:
+        for path, column_type in leaves(each.name, each.column.type):
+            kind, name = kinds.get(path, kinds.get(path.lower())), bare_type(column_type)
+            rounds = layout.pipe.strict and name in EXACT_FLOATS and kind in INTEGERS
+            if rounds or (LONG_INTEGER.fullmatch(name) and kind in INTEGERS + FLOATS):
+                found.append(path)
+    return found
 
 
 def is_converted_wrongly(kind: str, read_as: str) -> bool:

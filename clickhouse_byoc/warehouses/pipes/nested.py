@@ -10,8 +10,8 @@ from clickhouse_byoc.warehouses.server.statements import identifier, literal
 FAMILIES = ("Array", "Map", "Tuple")
 JSON_STEP = "\x1f"
 """It separates the keys in a path of JSON, where a key can have a dot."""
-Leaf = Callable[[str, str], tuple[str, Reader]]
-"""Takes a scalar type and an expression. Returns the type to read it as, and its conversion."""
+Leaf = Callable[[str, str, str], tuple[str, Reader]]
+"""Takes a path, a scalar type and an expression. Returns a type to read, and its conversion."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -59,23 +59,26 @@ class NestedReader:
     """In a JSON object, an omitted field arrives as NULL."""
 
     def convert(
-        self, kind: str, given: str, depth: int = 0, *, is_field: bool = False
+        self, path: str, kind: str, given: str, depth: int = 0, *, is_field: bool = False
     ) -> Conversion:
         shape, element = container_of(kind), f"_pipe_element{depth}"
         if not shape.types:
-            return self.scalar(kind, given, may_be_null=is_field and self.may_omit_fields)
+            return self.scalar(path, kind, given, may_be_null=is_field and self.may_omit_fields)
         if shape.family == "Tuple":
+            paths = [f"{path}.{name}" for name in shape.names] or [""] * len(shape.types)
             parts = [
-                self.convert(each, f"tupleElement({given}, {n})", depth, is_field=bool(shape.names))
-                for n, each in enumerate(shape.types, 1)
+                self.convert(
+                    inner, each, f"tupleElement({given}, {n})", depth, is_field=bool(shape.names)
+                )
+                for n, (inner, each) in enumerate(zip(paths, shape.types, strict=True), 1)
             ]
             value = f"tuple({', '.join(each.value for each in parts)})"
             checks = [each.is_bad for each in parts if each.is_bad]
         else:
-            parts = [self.convert(each, element, depth + 1) for each in shape.types]
-            arrays = [given]
+            parts, arrays = [self.convert(path, shape.types[-1], element, depth + 1)], [given]
             if shape.family == "Map":  # a key cannot be Nullable
-                parts[0] = replace(parts[0], read_as=bare_type(parts[0].read_as))
+                key = self.convert("", shape.types[0], element, depth + 1)
+                parts.insert(0, replace(key, read_as=bare_type(key.read_as)))
                 arrays = [f"mapKeys({given})", f"mapValues({given})"]
             pairs = list(zip(parts, arrays, strict=True))
             value = ", ".join(f"arrayMap({element} -> {p.value}, {array})" for p, array in pairs)
@@ -93,8 +96,8 @@ class NestedReader:
             return Conversion(f"Nullable({read_as})", value, is_bad)
         return Conversion(read_as, value, is_bad)
 
-    def scalar(self, kind: str, given: str, *, may_be_null: bool) -> Conversion:
-        read_as, reader = self.leaf(kind, given)
+    def scalar(self, path: str, kind: str, given: str, *, may_be_null: bool) -> Conversion:
+        read_as, reader = self.leaf(path, kind, given)
         if not read_as:
             return Conversion(kind, given)
         value = reader.value

@@ -162,6 +162,11 @@ def typed_reader(
     is_integer, is_decimal = INTEGER.fullmatch(name), DECIMAL.fullmatch(name)
     moment, text = MOMENT.fullmatch(name), text_reader(name, given, may_cut=may_cut)
     is_day = name in ("Date", "Date32")
+    if name == "Float32":  # the cast makes a large number infinite, and a tiny one 0
+        value = cast_or_null(given, name)
+        exact = f"isFinite({value}) = isFinite({given})"
+        exact += "" if may_cut else f" AND ({value} != 0 OR {given} = 0)"
+        return "Float64", Reader(value, exact)
     if file_format == "Parquet":
         if text and (is_integer or is_decimal):  # no number holds all the others
             return "String", text
@@ -180,6 +185,14 @@ def typed_reader(
         seconds = f"accurateCastOrNull(toUnixTimestamp64Second({given}), 'UInt32')"
         return f"DateTime64(0, {moment[2] or UTC})", Reader(cast_or_null(seconds, name))
     return name if can_be_nullable(name) else "", Reader(given)
+
+
+def converted_reader(type_name: str, given: str, file_format: str) -> tuple[str, Reader]:
+    """Reads an integer for a floating-point type, or any number for a long integer type."""
+    name = bare_type(type_name)
+    if file_format == "Parquet" and (text := text_reader(name, given)):
+        return "String", text
+    return "Int64", Reader(f"accurateCastOrNull({given}, '{name}')")
 
 
 def finer_time_reader(name: str, given: str, *, may_cut: bool) -> tuple[str, Reader]:

@@ -100,6 +100,31 @@ def test_json_values(lab: Lab, kind: str, good: object, bad: object, cause: str)
     assert cause in rejected[1]
 
 
+@pytest.mark.parametrize("file_format", ["Parquet", "Avro"])
+def test_numbers_of_another_type_are_not_rounded_or_wrapped(lab: Lab, file_format: str) -> None:
+    name = f"numbers{file_format.lower()}"
+    folder = Folder(lab=lab, name=name)
+    nested = "Array(Tuple(n Float32, x Float64))"
+    columns = f"id UInt8, wide Float64, narrow Float32, huge UInt128, nested {nested}"
+    lab["a"].query(f"CREATE TABLE {name} ({columns}) ORDER BY id")
+    good = {"wide": f"toInt64({2**60})", "narrow": "0.5", "huge": "toInt64(7)", "n": "toInt64(3)"}
+    bad = {"wide": f"toInt64({2**53 + 1})", "narrow": "1e300", "huge": "toInt64(-1)"}
+    bad["n"] = f"toInt64({2**24 + 1})"
+    files = {"good": {}, "floats": {"wide": "0.25"}} | {key: {key: bad[key]} for key in bad}
+    row = "SELECT {id} AS id, {wide} AS wide, {narrow} AS narrow, {huge} AS huge,"
+    row += " CAST([({n}, 0.1)], 'Array(Tuple(n Int64, x Float64))') AS nested"
+    for number, (file, change) in enumerate(files.items()):
+        folder.put(file, written_as(lab, file_format, row.format(id=number, **good | change)))
+    create_inferred(lab, name, folder.source(format=file_format), settings=HASTY)
+    status = lab.reach(name, "Failed", files_failed=len(bad))
+    assert {each.path.rpartition("/")[2] for each in status.bad_files} == bad.keys()
+    assert all("cannot hold" in each.error for each in status.bad_files), status
+    assert rows(lab, name, f"id, if(wide = {2**60}, 60, wide), narrow, huge, nested") == [
+        "0|60|0.5|7|[(3,0.1)]",
+        "1|0.25|0.5|7|[(3,0.1)]",
+    ]
+
+
 def test_avro_types_are_compared_at_any_depth() -> None:
     money = {"type": "record", "name": "a.Money", "fields": [{"name": "sum", "type": "double"}]}
     items = {"type": "array", "items": ["null", "Money"]}
