@@ -62,6 +62,7 @@ nav:
           - Drift and teardown: docs/drift-and-teardown.md
       - Query:
           - Warehouses and services: docs/warehouses.md
+          - Warehouses as code: docs/as-code.md
           - SQL from the command line: docs/sql.md
           - Clients and tools: docs/clients.md
           - Translated statements: docs/translation.md

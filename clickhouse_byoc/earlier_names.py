@@ -32,7 +32,7 @@ MOVED = {
     "control.operations.deployments.stack_form": "infra.stack_form",
     "control.operations.errors": "errors",
     "control.operations.keeper_recovery": "operations.warehouses.keeper_recovery",
-    "control.operations.query_settings": "operations.services.query_settings",
+    "control.operations.query_settings": "contract.query_settings",
     "control.operations.query_shapes": "operations.services.query_shapes",
     "control.operations.restore_source": "operations.backups.restore_source",
     "control.operations.service_changes": "operations.services.changes",

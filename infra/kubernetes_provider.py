@@ -45,7 +45,7 @@ def kubernetes_provider(
         enable_patch_force=True,
         opts=opts.merge(guard),
     )
-    provider.guard = guard
+    provider.guard, provider.cluster = guard, pulumi.Output.from_input(kubeconfig)
     return provider
 
 

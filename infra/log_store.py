@@ -4,7 +4,7 @@ from clickhouse_byoc.contract.limits import MIN_PRIMARY_REPLICAS
 from clickhouse_byoc.contract.names import LOG_STORE
 from clickhouse_byoc.infra.config.clouds import AnyConfig
 from clickhouse_byoc.infra.config.logs import LogsConfig
-from clickhouse_byoc.infra.config.warehouses import WarehouseConfig
+from clickhouse_byoc.infra.config.warehouses import ServiceConfig, WarehouseConfig
 
 NOBODY = "127.0.0.1/32"
 """When this is the only allowed network, clients cannot connect through the load balancers."""
@@ -28,7 +28,7 @@ def log_store(logs: LogsConfig) -> WarehouseConfig:
         "zoneSafeInserts": False,  # logs must also arrive while one of the two replicas is down
         "routing": "spread",  # its clients are inside the cluster
     }
-    return WarehouseConfig.model_validate(
+    warehouse = WarehouseConfig.model_validate(
         {
             "name": LOG_STORE,
             "keeper": {"replicas": 1, "memoryGib": 1},
@@ -36,3 +36,7 @@ def log_store(logs: LogsConfig) -> WarehouseConfig:
             "services": [service],
         }
     )
+    # Only what the user has written counts as declared.
+    written = logs.model_fields_set & {"memory_gib"}
+    services = (ServiceConfig.model_construct(written, **dict(warehouse.services[0])),)
+    return WarehouseConfig.model_construct(set(), **dict(warehouse) | {"services": services})

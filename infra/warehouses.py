@@ -1,8 +1,4 @@
-"""Creates the warehouses and services in the configuration as custom resources.
-
-They only set the initial state. The controller owns their spec afterwards: later changes in the
-stack file are ignored, and changes in the cluster do not count as drift.
-"""
+"""Creates the warehouses and services of the configuration as custom resources."""
 
 from collections.abc import Mapping
 from types import MappingProxyType
@@ -12,16 +8,19 @@ import pulumi
 import pulumi_kubernetes as kubernetes
 
 from clickhouse_byoc.components.kubernetes.guarded_provider import forbid_replacement
+from clickhouse_byoc.contract.declared.keys import Values
+from clickhouse_byoc.contract.declared.record import DECLARED, record_text
+from clickhouse_byoc.contract.declared.specs import new_spec
 from clickhouse_byoc.contract.names import API_VERSION, NAMESPACE
-from clickhouse_byoc.contract.new_warehouse import new_warehouse_spec
-from clickhouse_byoc.contract.routing import initial_routing
-from clickhouse_byoc.contract.server_config import server_config_section
-from clickhouse_byoc.infra.config.server_config import OwnServerConfig, as_requested
-from clickhouse_byoc.infra.config.warehouses import Access, ServiceConfig, WarehouseConfig
+from clickhouse_byoc.infra.adoption import adopt_existing
+from clickhouse_byoc.infra.config.declared import service_values, warehouse_values
+from clickhouse_byoc.infra.config.warehouses import ServiceConfig, WarehouseConfig
+from clickhouse_byoc.infra.following import follow_edits
 from clickhouse_byoc.infra.nesting import nested_name
 
 CREATE_TIMEOUT = "20m"
 DELETE_TIMEOUT = "20m"
+UPDATE_TIMEOUT = "60m"
 LABELS = {"app.kubernetes.io/part-of": "clickhouse-byoc", "app.kubernetes.io/managed-by": "pulumi"}
 
 
@@ -34,32 +33,48 @@ def create_warehouses(
     """`after` includes the controller, so that it still runs to clean up during a destroy. `places`
     has further fields of the specs of warehouses, by name."""
 
-    def seed(*dependencies: pulumi.Resource) -> pulumi.ResourceOptions:
-        own = pulumi.ResourceOptions(depends_on=[*after, *dependencies], ignore_changes=["spec"])
+    def behind(*dependencies: pulumi.Resource) -> pulumi.ResourceOptions:
+        own = pulumi.ResourceOptions(depends_on=[*after, *dependencies])
         return pulumi.ResourceOptions.merge(opts, own)
 
     for warehouse in warehouses:
         name = nested_name(f"warehouse-{warehouse.name}", opts)
-        made = create_warehouse(name, warehouse, places.get(warehouse.name, {}), seed())
+        made = create_warehouse(name, warehouse, places.get(warehouse.name, {}), behind())
         for service in warehouse.services:
             name = nested_name(f"service-{service.name}", opts)
-            create_service(name, service, warehouse, seed(made))
+            create_service(name, service, warehouse, behind(made))
 
 
 def create_warehouse(
     name: str, warehouse: WarehouseConfig, place: Mapping[str, Any], opts: pulumi.ResourceOptions
 ) -> pulumi.CustomResource:
-    spec = {**warehouse_spec(warehouse), **place}
-    return create_object(
-        name, "Warehouse", {"name": warehouse.name}, spec, forbid_replacement(opts)
-    )
+    own, declared = warehouse_spec(warehouse), warehouse_values(warehouse)
+    spec = {**own, **place} | {"backup": {**place.get("backup", {}), **own["backup"]}}
+    metadata = {"name": warehouse.name}
+    return create_declared(name, "Warehouse", metadata, spec, declared, forbid_replacement(opts))
 
 
 def create_service(
     name: str, service: ServiceConfig, warehouse: WarehouseConfig, opts: pulumi.ResourceOptions
 ) -> pulumi.CustomResource:
     metadata = {"name": service.name, "annotations": {"pulumi.com/waitFor": "condition=Settled"}}
-    return create_object(name, "Service", metadata, service_spec(service, warehouse), opts)
+    spec, declared = service_spec(service, warehouse), service_values(service, warehouse)
+    return create_declared(name, "Service", metadata, spec, declared, opts)
+
+
+def create_declared(
+    name: str,
+    kind: str,
+    metadata: Mapping[str, Any],
+    spec: Mapping[str, Any],
+    declared: Values,
+    opts: pulumi.ResourceOptions,
+) -> pulumi.CustomResource:
+    """Creates an object with `spec`. Later updates apply the changes of `declared`."""
+    annotations = {**metadata.get("annotations", {}), DECLARED: record_text(declared)}
+    opts = adopt_existing(kind, metadata["name"], declared, opts)
+    opts = follow_edits(name, kind, metadata["name"], declared, opts)
+    return create_object(name, kind, {**metadata, "annotations": annotations}, spec, opts)
 
 
 def create_object(
@@ -69,7 +84,9 @@ def create_object(
     spec: Mapping[str, Any],
     opts: pulumi.ResourceOptions,
 ) -> pulumi.CustomResource:
-    timeouts = pulumi.CustomTimeouts(create=CREATE_TIMEOUT, delete=DELETE_TIMEOUT)
+    timeouts = pulumi.CustomTimeouts(
+        create=CREATE_TIMEOUT, update=UPDATE_TIMEOUT, delete=DELETE_TIMEOUT
+    )
     resource: pulumi.CustomResource = kubernetes.apiextensions.CustomResource(
         name,
         api_version=API_VERSION,
@@ -82,68 +99,8 @@ def create_object(
 
 
 def warehouse_spec(warehouse: WarehouseConfig) -> dict[str, Any]:
-    spec: dict[str, Any] = {
-        "storageProfile": warehouse.storage_profile.value,
-        "acceptExperimental": warehouse.accept_experimental,
-        "disk": warehouse.disk.value,
-        "dataRetention": warehouse.data_retention.value,
-        "keeper": {
-            "replicas": warehouse.keeper.replicas,
-            "memoryGib": warehouse.keeper.memory_gib,
-            "volumeGib": warehouse.keeper.volume_gib,
-        },
-        "replicaVolume": {"throughput": warehouse.volume_throughput.value},
-        "channel": warehouse.channel.value,
-        **server_config_field(warehouse.server_config),
-    }
-    if warehouse.volume_gib is not None:
-        spec["replicaVolume"]["sizeGib"] = warehouse.volume_gib
-    if not warehouse.packed_parts:
-        spec["packedParts"] = False
-    if warehouse.tde:
-        spec["encryption"] = {}
-    if warehouse.seeding is not None:
-        spec["seeding"] = warehouse.seeding
-    if warehouse.garbage is not None:
-        spec["garbage"] = warehouse.garbage.value
-    if warehouse.version:
-        spec["version"] = warehouse.version
-    window = warehouse.maintenance_window
-    if window is not None:
-        spec["maintenanceWindow"] = {
-            "weekday": window.weekday.value,
-            "startHourUtc": window.start_hour_utc,
-        }
-    return new_warehouse_spec(spec)
+    return new_spec("Warehouse", warehouse_values(warehouse, with_defaults=True))
 
 
 def service_spec(service: ServiceConfig, warehouse: WarehouseConfig) -> dict[str, Any]:
-    tls, zone_safe = service.tls, service.zone_safe_inserts
-    routing = service.routing or initial_routing(read_only=service.access is Access.READ_ONLY)
-    return {
-        "warehouse": warehouse.name,
-        "role": service.role.value,
-        "access": service.access.value,
-        "routing": routing.value,
-        "replicas": service.replicas,
-        "memory": {
-            "minGib": service.memory_gib,
-            "maxGib": service.max_memory_gib or service.memory_gib,
-        },
-        "scaling": {"mode": service.scaling.mode.value, "policy": service.scaling.policy.value},
-        "idle": {
-            "enabled": service.idle.enabled,
-            "timeoutMinutes": service.idle.timeout_minutes,
-        },
-        "allowlist": [{"cidr": str(cidr)} for cidr in service.allowed_cidrs],
-        **({"tls": {"secret": tls.secret, "hosts": list(tls.hosts)}} if tls else {}),
-        **server_config_field(service.server_config),
-        **({"mysql": True} if service.mysql else {}),
-        **({} if zone_safe is None else {"zoneSafeInserts": zone_safe}),
-        **({"ownMerges": True} if service.own_merges else {}),
-    }
-
-
-def server_config_field(own: OwnServerConfig | None) -> dict[str, Any]:
-    section = server_config_section(as_requested(own))
-    return {"serverConfig": section} if section else {}
+    return new_spec("Service", service_values(service, warehouse, with_defaults=True))

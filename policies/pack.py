@@ -21,6 +21,7 @@ from pulumi_policy import Severity as SdkSeverity
 from pulumi_policy.proxy import UnknownValueError
 
 from clickhouse_byoc.policies.catalog import AnyRule, all_rules
+from clickhouse_byoc.policies.declared import as_declared
 from clickhouse_byoc.policies.errors import PolicyError
 from clickhouse_byoc.policies.inventory import with_identifiers
 from clickhouse_byoc.policies.rule import Resource, Row, Rule, Stack, StackRule
@@ -56,9 +57,8 @@ class Adapter:
         def validate(args: ResourceValidationArgs, report: ReportViolation) -> None:
             if self.exempt(rule, args.name):
                 return
-            resource = Resource(
-                type=args.resource_type, name=args.name, urn=args.urn, props=args.props
-            )
+            props = as_declared(args.resource_type, args.props)
+            resource = Resource(type=args.resource_type, name=args.name, urn=args.urn, props=props)
             try:
                 for _, message in rule.findings(resource, parameters):
                     report(violation_text(rule, message), None)
@@ -148,7 +148,7 @@ def resource_of(resource: PolicyResource) -> Resource:
         type=resource.resource_type,
         name=resource.name,
         urn=resource.urn,
-        props=resource.props,
+        props=as_declared(resource.resource_type, resource.props),
         id=known_id(resource),
         protect=bool(resource.opts.protect),
         links={

@@ -18,6 +18,7 @@ from clickhouse_byoc.cli.local_environment import (
 from clickhouse_byoc.operations.deployments.environment import DEPLOYMENT_VARIABLE
 
 if TYPE_CHECKING:
+    from clickhouse_byoc.contract.documents import Document
     from clickhouse_byoc.operations.access.requests import AccessRequests
     from clickhouse_byoc.operations.backups.backups import Backups
     from clickhouse_byoc.operations.cluster import Cluster
@@ -62,6 +63,20 @@ def connect(stack: str | None) -> Cluster:
 
     Without a name, it tries KUBECONFIG, then the local cloud, then the selected stack.
     """
+    cluster = find_cluster(stack)
+    cluster.after_patch = note_departure
+    return cluster
+
+
+def note_departure(patch: Document, changed: Document) -> None:
+    from clickhouse_byoc.cli.output import say
+    from clickhouse_byoc.operations.declared import departure_note
+
+    if note := departure_note(patch, changed):
+        say(note)
+
+
+def find_cluster(stack: str | None) -> Cluster:
     if os.environ.get(DEPLOYMENT_VARIABLE):
         return cluster_of_stack(stack)
     local = find_local_environment(Path.cwd())

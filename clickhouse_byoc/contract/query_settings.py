@@ -2,14 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+import re
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
+from difflib import get_close_matches
+from typing import Any
 
 from clickhouse_byoc.contract.schemas.parts import Schema, choice, integer, record, switch, text
+from clickhouse_byoc.errors import InvalidRequestError, NotFoundError
 
 Value = str | int | bool
 GIB = 1024**3
 MAX_DROP_BYTES = 50 * 10**9
+SWITCHES = {"0": False, "1": True, "false": False, "true": True}
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -108,3 +113,46 @@ QUERY_SCHEMA = record(
 
 def own_defaults(names: Sequence[str]) -> dict[str, Value]:
     return {name: BY_NAME[name].default for name in names}
+
+
+def checked_settings(asked: Mapping[str, Any]) -> dict[str, Value]:
+    """Values for spec.settings. Texts are accepted for numbers and switches."""
+    problems, found = [], {}
+    for name, value in asked.items():
+        try:
+            found[name] = check_value(known_setting(name), value)
+        except (ValueError, NotFoundError) as error:
+            problems.append(str(error))
+    if problems:
+        raise InvalidRequestError(" ".join(problems))
+    return found
+
+
+def known_setting(name: str) -> QuerySetting:
+    found = BY_NAME.get(name)
+    if found is None:
+        hint = "".join(f" Did you mean {each}?" for each in get_close_matches(name, BY_NAME, 1))
+        raise NotFoundError(f"{name} is not a setting that services can change.{hint}")
+    return found
+
+
+def check_value(setting: QuerySetting, value: Any) -> Value:
+    text = str(value)
+    if isinstance(setting.default, bool):
+        if text.lower() not in SWITCHES:
+            raise ValueError(f"{setting.name}: {text!r} is not valid: use 0 or 1.")
+        return SWITCHES[text.lower()]
+    if isinstance(setting.default, int):
+        number = text.removesuffix(".0")
+        if not number.isdecimal() or int(number) < setting.minimum:
+            raise ValueError(
+                f"{setting.name}: {text!r} is not valid: use a whole number from {setting.minimum}."
+            )
+        return int(number)
+    if setting.choices and text not in setting.choices:
+        raise ValueError(
+            f"{setting.name}: {text!r} is not valid: use one of {', '.join(setting.choices)}."
+        )
+    if setting.pattern and not re.match(setting.pattern, text):
+        raise ValueError(f"{setting.name}: {text!r} is not valid.")
+    return text

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import timedelta
 from functools import cached_property
@@ -97,6 +97,9 @@ DAEMON_SET = Kind(group="apps", version="v1", name="DaemonSet", plural="daemonse
 
 
 class Cluster:
+    after_patch: Callable[[Document, Document], None] | None = None
+    """It gets each merge patch with the changed object."""
+
     def __init__(
         self, client: Client | Connection, headers: Sequence[tuple[str, str]] = ()
     ) -> None:
@@ -190,7 +193,21 @@ class Cluster:
         """Applies a merge patch."""
         with translate_errors(f"change {kind.name} {name}"):
             path = self._object_path(kind, name, namespace)
-            return self._write("PATCH", path, change, "application/merge-patch+json")
+            changed = self._write("PATCH", path, change, "application/merge-patch+json")
+        if self.after_patch:
+            self.after_patch(change, changed)
+        return changed
+
+    def replace_spec(self, kind: Kind, metadata: Document, old: Document, new: Document) -> None:
+        """Fails if the spec is no longer `old`."""
+        name, namespace = metadata["name"], metadata["namespace"]
+        steps = [
+            {"op": "test", "path": "/spec", "value": old},
+            {"op": "replace", "path": "/spec", "value": new},
+        ]
+        with translate_errors(f"change {kind.name} {name}"):
+            path = self._object_path(kind, name, namespace)
+            self._write("PATCH", path, steps, "application/json-patch+json")
 
     def delete(self, kind: Kind, name: str, namespace: str) -> None:
         with translate_errors(f"delete {kind.name} {name}"):
@@ -248,7 +265,7 @@ class Cluster:
         return f"{self._path(kind, namespace)}/{quote(name, safe=':')}"
 
     def _write(
-        self, method: str, path: str, body: Document, content_type: str = "application/json"
+        self, method: str, path: str, body: object, content_type: str = "application/json"
     ) -> Document:
         params = {"fieldManager": MANAGER} | ({"dryRun": "All"} if self.connection.dry_run else {})
         headers = {"Content-Type": content_type}

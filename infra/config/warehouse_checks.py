@@ -40,6 +40,8 @@ def check_warehouses(config: "AnyConfig") -> Iterator[Finding]:
                 yield Finding((*service_path, "name"), "is used twice", "Use a unique name")
             service_names.add(service.name)
             yield from _check_service(service, service_path)
+            yield from _check_range(service, service_path)
+            yield from _check_schedule(service, service_path)
             yield from check_server_config(service.server_config, service_path, shared)
             if service.mysql and not config.endpoints.mysql:
                 yield Finding(
@@ -120,6 +122,40 @@ def _check_roles(warehouse: WarehouseConfig, path: tuple[str | int, ...]) -> Ite
             f"has {len(warehouse.services)} services",
             f"Use {MAX_SERVICES} or fewer in a warehouse",
         )
+
+
+def _check_range(service: ServiceConfig, path: tuple[str | int, ...]) -> Iterator[Finding]:
+    band, place = service.scaling.horizontal, (*path, "scaling", "horizontal")
+    if band is None:
+        return
+    if service.max_memory_gib not in (None, service.memory_gib):
+        yield Finding(place, "needs replicas of one size", "Remove it, or maxMemoryGib")
+    if band.min_replicas > band.max_replicas:
+        yield Finding((*place, "maxReplicas"), "is below minReplicas", "Use a larger number")
+    elif service.role is Role.PRIMARY and band.min_replicas < MIN_PRIMARY_REPLICAS:
+        right = f"Use {MIN_PRIMARY_REPLICAS} or more"
+        yield Finding((*place, "minReplicas"), "is too few for a primary", right)
+    elif "replicas" in service.model_fields_set and not (
+        band.min_replicas <= service.replicas <= band.max_replicas
+    ):
+        right = f"Use {band.min_replicas} to {band.max_replicas}, or remove this key"
+        yield Finding((*path, "replicas"), "is outside scaling.horizontal", right)
+
+
+def _check_schedule(service: ServiceConfig, path: tuple[str | int, ...]) -> Iterator[Finding]:
+    low, high = service.memory_gib, service.max_memory_gib or service.memory_gib
+    for index, rule in enumerate(service.schedule):
+        place = (*path, "schedule", index)
+        if any(other.name == rule.name for other in service.schedule[:index]):
+            yield Finding((*place, "name"), "is used twice", "Use a unique name")
+        if rule.replicas is None and rule.memory_gib is None:
+            yield Finding(place, "sets no size", "Set replicas, memoryGib or both")
+        if rule.memory_gib and not low <= rule.memory_gib <= high:
+            right = f"Use {low} to {high}, or raise maxMemoryGib"
+            yield Finding((*place, "memoryGib"), "is outside the bounds of the service", right)
+        if rule.replicas and (rule.replicas == 1) != (service.replicas == 1):
+            wrong = "would need a change from several replicas to one, which is not possible"
+            yield Finding((*place, "replicas"), wrong, "Give the service and the rule two or more")
 
 
 def _check_service(service: ServiceConfig, path: tuple[str | int, ...]) -> Iterator[Finding]:

@@ -1,7 +1,8 @@
-"""Warehouses and services to create with the deployment; the controller owns later changes."""
+"""Warehouses and services. contract/declared/keys.py has the field of each key."""
 
 from enum import StrEnum
-from typing import TYPE_CHECKING, Annotated
+from typing import Annotated
+from zoneinfo import available_timezones
 
 from pydantic import AfterValidator, Field
 
@@ -9,18 +10,27 @@ from clickhouse_byoc.contract.limits import (
     DEFAULT_IDLING,
     DEFAULT_REPLICAS,
     KEEPER_MEMBERS,
+    MAX_DISPLAY_NAME_LENGTH,
     MAX_MEMORY_GIB,
     MAX_REPLICAS,
+    MAX_RULE_NAME_LENGTH,
     MIN_MEMORY_GIB,
     UNIT_GIB,
 )
 from clickhouse_byoc.contract.model import Service, Warehouse
 from clickhouse_byoc.contract.names import MAX_SERVICE_NAME_LENGTH, MAX_WAREHOUSE_NAME_LENGTH
+from clickhouse_byoc.contract.query_settings import Value, checked_settings
 from clickhouse_byoc.contract.releases import WINDOW_HOURS, Channel
 from clickhouse_byoc.contract.routing import Routing
-from clickhouse_byoc.contract.scaling import INITIAL_POLICY, Mode, Policy
+from clickhouse_byoc.contract.scaling import (
+    CLOCK,
+    INITIAL_POLICY,
+    MAX_SCHEDULE_RULES,
+    Mode,
+    Policy,
+)
 from clickhouse_byoc.contract.schemas.defaults import default_and_limits
-from clickhouse_byoc.contract.service_spec import HOST_NAME, MAX_HOSTS
+from clickhouse_byoc.contract.service_spec import HOST_NAME, MAX_HOSTS, MAX_TAGS, TAG_KEY, TAG_VALUE
 from clickhouse_byoc.contract.service_spec import SPEC as SERVICE
 from clickhouse_byoc.contract.service_spec import Access as Access
 from clickhouse_byoc.contract.service_spec import Role as Role
@@ -28,6 +38,8 @@ from clickhouse_byoc.contract.storage import Garbage
 from clickhouse_byoc.contract.volume import Throughput, Volume
 from clickhouse_byoc.contract.warehouse_spec import SPEC as WAREHOUSE
 from clickhouse_byoc.contract.warehouse_spec import Disk as Disk
+from clickhouse_byoc.errors import InvalidRequestError
+from clickhouse_byoc.infra.config.backups import BackupConfig
 from clickhouse_byoc.infra.config.cidr import Cidr
 from clickhouse_byoc.infra.config.section import (
     AnyCase,
@@ -41,9 +53,6 @@ from clickhouse_byoc.infra.config.server_config import (
     SecretName,
 )
 
-if TYPE_CHECKING:
-    pass
-
 
 class StorageProfile(StrEnum):
     REPLICATED = "replicated"
@@ -54,6 +63,11 @@ class StorageProfile(StrEnum):
 class DataRetention(StrEnum):
     RETAIN = "retain"
     DELETE = "delete"
+
+
+class SystemTables(StrEnum):
+    GRANTED = "granted"
+    EVERYONE = "everyone"
 
 
 class Day(StrEnum):
@@ -88,6 +102,29 @@ def _replica_memory(gib: int) -> int:
     return gib
 
 
+def _time_zone(name: str) -> str:
+    if name not in available_timezones():
+        raise wrong("is not a known time zone", "Use an IANA name, such as Europe/Berlin")
+    return name
+
+
+def _query_settings(settings: dict[str, Value]) -> dict[str, Value]:
+    try:
+        return checked_settings(settings)
+    except InvalidRequestError as error:
+        raise wrong("has an invalid entry", error.problem.removesuffix(".")) from None
+
+
+def _tag(pattern: str) -> AfterValidator:
+    right = "Use letters, digits, dots, underscores and hyphens"
+    return AfterValidator(pattern_validator(pattern, "is not valid in a tag", right))
+
+
+Clock = Annotated[
+    str, AfterValidator(pattern_validator(CLOCK, "is not a time", 'Use one such as "08:30"'))
+]
+DisplayName = Annotated[str, Field(min_length=1, max_length=MAX_DISPLAY_NAME_LENGTH)]
+Replicas = Annotated[int, Field(ge=1, le=MAX_REPLICAS)]
 ReplicaMemory = Annotated[int, AfterValidator(_replica_memory)]
 WarehouseName = Annotated[str, _name(MAX_WAREHOUSE_NAME_LENGTH)]
 ServiceName = Annotated[str, _name(MAX_SERVICE_NAME_LENGTH)]
@@ -114,11 +151,33 @@ HostName = Annotated[
 ]
 
 
+class HorizontalConfig(Section):
+    min_replicas: Replicas = Field(description="Fewest replicas", examples=[3])
+    max_replicas: Replicas = Field(description="Most replicas", examples=[6])
+
+
 class ScalingConfig(Section):
     mode: Mode = Field(
         Mode.OFF, description="off, recommend or apply a size from memoryGib to maxMemoryGib"
     )
     policy: Policy = Field(INITIAL_POLICY, description="balanced, classic or target_tracking")
+    horizontal: HorizontalConfig | None = Field(
+        None, description="Scale the number of replicas instead of their memory"
+    )
+
+
+class ScheduleRuleConfig(Section):
+    name: str = Field(
+        min_length=1, max_length=MAX_RULE_NAME_LENGTH, description="Its name", examples=["office"]
+    )
+    at: Clock = Field(description="Start time", examples=["08:00"])
+    until: Clock | None = Field(
+        None, description="End time. Without it, the size is kept for at least 3 hours"
+    )
+    time_zone: Annotated[str, AfterValidator(_time_zone)] = Field("UTC", description="IANA zone")
+    days: tuple[Day, ...] | None = Field(None, description="Days of the week; all if not set")
+    replicas: Replicas | None = Field(None, description="Number of replicas during that time")
+    memory_gib: ReplicaMemory | None = Field(None, description="Memory of a replica then, in GiB")
 
 
 class ServiceTlsConfig(Section):
@@ -137,6 +196,7 @@ class ServiceConfig(Section):
     name: ServiceName = Field(
         description="Name of the service, unique in the deployment", examples=["primary"]
     )
+    display_name: DisplayName | None = Field(None, description="Name for people")
     role: Role = Field(
         description="primary (the first service of a warehouse) or secondary", examples=["primary"]
     )
@@ -158,6 +218,9 @@ class ServiceConfig(Section):
     )
     idle: IdleConfig = Field(
         IdleConfig.model_construct(), description="Scale to zero when there are no queries"
+    )
+    schedule: tuple[ScheduleRuleConfig, ...] = Field(
+        (), max_length=MAX_SCHEDULE_RULES, description="Sizes at fixed times"
     )
     allowed_cidrs: tuple[Cidr, ...] = Field(
         (),
@@ -181,6 +244,12 @@ class ServiceConfig(Section):
     )
     own_merges: bool = Field(
         False, description="A read-only service merges parts instead of fetching merged ones"
+    )
+    settings: Annotated[dict[str, str | int | bool], AfterValidator(_query_settings)] = Field(
+        {}, description="ClickHouse settings for the queries of users, such as max_execution_time"
+    )
+    tags: dict[Annotated[str, _tag(TAG_KEY)], Annotated[str, _tag(TAG_VALUE)]] = Field(
+        {}, max_length=MAX_TAGS, description="Your own labels, for lists and costs"
     )
 
 
@@ -213,6 +282,7 @@ class MaintenanceWindowConfig(Section):
 
 class WarehouseConfig(Section):
     name: WarehouseName = Field(description="Name of the warehouse", examples=["main"])
+    display_name: DisplayName | None = Field(None, description="Name for people")
     version: str | None = Field(
         None, description="ClickHouse version; the default version of the deployment if not set"
     )
@@ -251,6 +321,14 @@ class WarehouseConfig(Section):
     data_retention: DataRetention = Field(
         DataRetention(Warehouse.retention),
         description="What happens to the data when the primary is deleted",
+    )
+    backup: BackupConfig = Field(BackupConfig.model_construct(), description="Scheduled backups")
+    system_tables: SystemTables = Field(
+        SystemTables.GRANTED,
+        description="Who reads the system tables: users who were granted that, or everyone",
+    )
+    carry_system_logs: bool = Field(
+        True, description="Keep the system logs of a replica that is removed"
     )
     keeper: KeeperConfig = Field(
         KeeperConfig.model_construct(), description="Keeper cluster of the warehouse"

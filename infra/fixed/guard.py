@@ -15,6 +15,7 @@ from clickhouse_byoc.infra.fixed.deletions import (
 )
 from clickhouse_byoc.infra.fixed.refusal import NEW_STACK_REMEDY, problem
 from clickhouse_byoc.infra.fixed.state import Resource, name_of, of_type
+from clickhouse_byoc.infra.fixed.warehouse_keys import fixed_key_edits
 from clickhouse_byoc.infra.nesting import find_components
 
 
@@ -36,6 +37,7 @@ def refused_changes(resources: Sequence[Resource], wanted: AnyConfig) -> tuple[P
     return (
         *found,
         *unknown_definitions(resources),
+        *fixed_key_edits(resources, wanted),
         *confirmation_problems(cluster_holders(resources, wanted), wanted.allow_deletion),
     )
 

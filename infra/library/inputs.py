@@ -57,6 +57,24 @@ class MaintenanceWindowArgsDict(TypedDict, total=False):
     start_hour_utc: Required[int]
 
 
+class BackupBucketArgsDict(TypedDict, total=False):
+    name: Required[str]
+    path: str | None
+    region: str | None
+    role_arn: str | None
+    role_session_name: str | None
+    credentials_secret: str | None
+    expiry_days: int | None
+
+
+class BackupArgsDict(TypedDict, total=False):
+    enabled: bool
+    period_hours: int
+    start_time: str | None
+    keep_days: int
+    bucket: BackupBucketArgsDict | None
+
+
 class KeeperArgsDict(TypedDict, total=False):
     replicas: int
     memory_gib: int
@@ -71,14 +89,30 @@ class OwnServerArgsDict(TypedDict, total=False):
     files_secret: str | None
 
 
+class HorizontalArgsDict(TypedDict, total=False):
+    min_replicas: Required[int]
+    max_replicas: Required[int]
+
+
 class ScalingArgsDict(TypedDict, total=False):
     mode: Literal["off", "recommend", "apply"]
     policy: Literal["balanced", "classic", "target_tracking"]
+    horizontal: HorizontalArgsDict | None
 
 
 class IdleArgsDict(TypedDict, total=False):
     enabled: bool
     timeout_minutes: int
+
+
+class ScheduleRuleArgsDict(TypedDict, total=False):
+    name: Required[str]
+    at: Required[str]
+    until: str | None
+    time_zone: str
+    days: Sequence[Literal["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"]] | None
+    replicas: int | None
+    memory_gib: int | None
 
 
 class ServiceTlsArgsDict(TypedDict, total=False):
@@ -87,6 +121,7 @@ class ServiceTlsArgsDict(TypedDict, total=False):
 
 
 class ServiceSettings(TypedDict, total=False):
+    display_name: str | None
     role: Required[Literal["primary", "secondary"]]
     access: Literal["readWrite", "readOnly"]
     replicas: int
@@ -94,6 +129,7 @@ class ServiceSettings(TypedDict, total=False):
     max_memory_gib: int | None
     scaling: ScalingArgsDict
     idle: IdleArgsDict
+    schedule: Sequence[ScheduleRuleArgsDict]
     allowed_cidrs: Sequence[str | IPv4Network]
     tls: ServiceTlsArgsDict | None
     server_config: OwnServerArgsDict | None
@@ -101,6 +137,8 @@ class ServiceSettings(TypedDict, total=False):
     routing: Literal["spread", "client", "single"] | None
     zone_safe_inserts: bool | None
     own_merges: bool
+    settings: Mapping[str, str | int | bool]
+    tags: Mapping[str, str]
 
 
 class ServiceArgsDict(ServiceSettings, total=False):
@@ -108,6 +146,7 @@ class ServiceArgsDict(ServiceSettings, total=False):
 
 
 class WarehouseSettings(TypedDict, total=False):
+    display_name: str | None
     version: str | None
     channel: Literal["fast", "default", "slow"]
     maintenance_window: MaintenanceWindowArgsDict | None
@@ -118,6 +157,9 @@ class WarehouseSettings(TypedDict, total=False):
     seeding: bool | None
     garbage: Literal["report", "delete", "ignore"] | None
     data_retention: Literal["retain", "delete"]
+    backup: BackupArgsDict
+    system_tables: Literal["granted", "everyone"]
+    carry_system_logs: bool
     keeper: KeeperArgsDict
     volume_gib: int | None
     volume_throughput: Literal["standard", "auto", "250MiB", "500MiB", "1000MiB"]

@@ -1,5 +1,4 @@
-"""Warehouses and services as resources of a program. Unlike those that a deployment lists, they
-follow later changes of their arguments."""
+"""Warehouses and services as resources of a program."""
 
 from dataclasses import dataclass
 from typing import NotRequired

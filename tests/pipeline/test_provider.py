@@ -14,20 +14,11 @@ from lightkube.resources.core_v1 import Namespace
 
 from clickhouse_byoc.components.kubernetes.cert_manager import VERSION
 from clickhouse_byoc.local.pki import Authority
-from tests.local.plugins.project import new_project
-from tests.programs import program
+from tests.pipeline.provider_project import HEAD, project
 from tests.stack.operating import WAREHOUSES
 
-HEAD = """
-    import os, pathlib, pulumi
-    from clickhouse_byoc.infra.kubernetes_provider import kubernetes_provider
+__all__ = ["project"]
 
-    cluster = pulumi.CustomResource("shelf:index/book:Book", "cluster", {"title": "cluster"})
-    kubeconfig = cluster.id.apply(lambda _: pathlib.Path("kubeconfig").read_text())
-    identifier = os.environ.get("IDENTIFIER")
-    kube = kubernetes_provider(pulumi.Output.secret(kubeconfig), [], cluster_identifier=identifier)
-    parent = pulumi.ComponentResource("t:t:T", "t", None, pulumi.ResourceOptions(providers=[kube]))
-"""
 HOLDERS = """
     from clickhouse_byoc.components.kubernetes.names import Namespace
     from clickhouse_byoc.components.kubernetes.platform import custom_resources, foundation
@@ -53,20 +44,6 @@ RELEASE = """
     cert_manager.install_cert_manager("cert-manager", parent, {})
 """
 UP = ("up", "--yes", "--skip-preview")
-
-
-@pytest.fixture(params=["genuine", "stand-in"])
-def project(request, tmp_path, pulumi_cli, kube_api):
-    made = new_project(tmp_path, pulumi_cli)
-    if request.param == "genuine":
-        plugin = tmp_path / "bin" / "pulumi-resource-kubernetes"
-        plugin.unlink()
-        plugin.symlink_to(program(plugin.name))
-    made.configure({"shelf:folder": str(tmp_path)})
-    (tmp_path / "kubeconfig").write_text(
-        json.dumps(yaml.safe_load(kube_api.kubeconfig.read_text()))
-    )
-    return made
 
 
 def append_authority(project):

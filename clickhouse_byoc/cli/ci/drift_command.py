@@ -43,11 +43,12 @@ def drift(stack: StackOption = None, out: OutOption = OUT) -> None:
         published_warnings,
     )
     from clickhouse_byoc.cli.ci.reports.result_files import results_folder, write, write_json
-    from clickhouse_byoc.cli.deployments.outcome_json import document
+    from clickhouse_byoc.cli.deployments.outcome_json import changed, document
     from clickhouse_byoc.cli.deployments.terminal import Terminal
     from clickhouse_byoc.cli.stack import open_checked_stack
     from clickhouse_byoc.infra.access.profile import profile
     from clickhouse_byoc.operations.deployments.acting import Acting
+    from clickhouse_byoc.operations.deployments.drift import find_key_drift
     from clickhouse_byoc.operations.deployments.lifecycle import preview_refresh
     from clickhouse_byoc.operations.deployments.removal_identity import access_of, stack_config
     from clickhouse_byoc.operations.deployments.runs import Options
@@ -60,10 +61,11 @@ def drift(stack: StackOption = None, out: OutOption = OUT) -> None:
     else:
         options = Options(exclude=UNSEEN_IF_SELF_MADE if access.get("readerId") else ())
     outcome = preview_refresh(deployment, options, Terminal())
-    found = outcome.progress.changed
+    found = outcome.progress.changed + find_key_drift(deployment)
     warnings = outcome.progress.warnings
     log_warnings(warnings)
     facts = {**document(outcome), "outputs": {}, "warnings": published_warnings(warnings)}
+    facts["resources"] = [changed(each) for each in found]
     write(folder / "drift.md", markdown(deployment.name, found))
     write_json(folder / "drift.json", facts)
     print_line(headline(deployment.name, len(found)))

@@ -17,6 +17,7 @@ from clickhouse_byoc.errors import InvalidRequestError
 from clickhouse_byoc.operations.deployments.failure import failures, place
 from clickhouse_byoc.operations.deployments.progress import EMPTY_WORDS, Failure
 from clickhouse_byoc.operations.deployments.state_digest import state_digest
+from clickhouse_byoc.operations.plans.declared_steps import complete_steps
 from clickhouse_byoc.operations.plans.permissions.diff import permission_changes
 from clickhouse_byoc.operations.plans.policy_results import (
     NOT_RUN,
@@ -102,7 +103,7 @@ def preview(
     deployment.set_variable(LIST_UNKNOWN, "true")
     options = Options(policy_packs=policy_packs, plan=file)
     outcome = attempt(PREVIEW, deployment, options, Terminal(), seen.take)
-    steps = tuple(seen.steps.values())
+    steps, prices = complete_steps(deployment, tuple(seen.steps.values()))
     permissions = tuple(permission_changes(steps))
     results = tuple(sorted(seen.policies, key=lambda result: result.order))
     failed = [] if outcome.ok else failures(outcome)
@@ -114,7 +115,7 @@ def preview(
         saved=make_saved_plan(facts, file if outcome.ok and file.exists() else None),
         steps=steps,
         permissions=permissions,
-        dangers=(*of_policies, *dangers(steps, permissions)),
+        dangers=(*of_policies, *dangers(steps, permissions), *prices),
         policies=results,
         rules=tuple(known_rules(rule_rows(settings), results)) if policy_packs else (),
         failures=tuple(map(published_failure, filter(is_error, failed))),

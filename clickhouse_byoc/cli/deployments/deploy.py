@@ -35,6 +35,7 @@ def up(
 ) -> None:
     """Create or update the deployment: show the plan, ask, apply it."""
     from clickhouse_byoc.cli.confirmation import confirm, require_terminal
+    from clickhouse_byoc.cli.deployments.plan_view import print_key_changes
     from clickhouse_byoc.cli.deployments.terminal import Terminal
     from clickhouse_byoc.cli.stack import open_checked_stack
     from clickhouse_byoc.operations.deployments import lifecycle
@@ -56,6 +57,8 @@ def up(
             show(plan, usual=None if everything else Change.CREATE, as_json=as_json)
             confirm(f"Apply these changes to {deployment.name}?")
         done = lifecycle.up(deployment, options, terminal)
+    if yes and not as_json:
+        print_key_changes(done.progress)
     conclude(done, as_json=as_json)
     if not as_json:
         option = f"--stack {deployment.name}"

@@ -10,6 +10,7 @@ import typer
 from clickhouse_byoc.cli.deployments.options import JsonOption, ParallelOption
 from clickhouse_byoc.cli.output import column, print_json, print_line, print_table, say
 from clickhouse_byoc.cli.stack import StackOption
+from clickhouse_byoc.contract.declared.lines import REAPPLY
 
 if TYPE_CHECKING:
     from clickhouse_byoc.operations.deployments.drift import Drift
@@ -69,4 +70,7 @@ def drift_advice(stack: str, found: Sequence[Drift | Changed]) -> str:
             "The cluster has a new certificate authority. Run"
             f" `byoc refresh --stack {stack} --cluster`, then update the stack."
         )
-    return f"`byoc up --stack {stack} --refresh` reverts it. `byoc refresh` accepts it."
+    of_keys = [any(" is " in name for name in each.properties) for each in found]
+    keys = f"`{REAPPLY} --stack {stack}` takes the keys back. To keep them, change the code."
+    rest = f"`byoc up --stack {stack} --refresh` reverts it. `byoc refresh` accepts it."
+    return " ".join([rest] * (not all(of_keys)) + [keys] * any(of_keys))

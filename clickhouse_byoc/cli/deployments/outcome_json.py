@@ -24,6 +24,7 @@ def document(outcome: Outcome) -> dict[str, Any]:
             for layer in progress.layers
         },
         "resources": [changed(each) for each in progress.changed],
+        "keys": progress.key_changes,
         "failures": [] if outcome.ok else [failed(each) for each in failures(outcome)],
         "warnings": [redact(text) for text in progress.warnings],
         "outputs": outcome.outputs,

@@ -27,6 +27,14 @@ def print_plan(progress: Progress, tense: Tense, *, usual: Change | None) -> Non
         more = "and " if listed else ""
         what = WORDS[usual].in_tense(tense)
         print_line(f"  {more}{pluralize(left_out, 'resource')} {what}; --all lists them")
+    print_key_changes(progress)
+
+
+def print_key_changes(progress: Progress) -> None:
+    for subject, changes in sorted(progress.key_changes.items()):
+        print_line(f"\n{subject}")
+        for change in changes:
+            print_line(f"  {change}")
 
 
 def print_layers(progress: Progress, tense: Tense) -> None:

@@ -28,7 +28,7 @@ def settings(
     """Show or change the settings of queries. Changes apply in two minutes, without a restart."""
     from clickhouse_byoc.cli.connection import services_of
     from clickhouse_byoc.contract.objects import service_from
-    from clickhouse_byoc.operations.services.query_settings import checked_settings, known_setting
+    from clickhouse_byoc.contract.query_settings import checked_settings, known_setting
 
     asked = {}
     for change in changes or ():

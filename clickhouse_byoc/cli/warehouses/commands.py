@@ -12,6 +12,7 @@ from clickhouse_byoc.cli.server_config import config_command
 from clickhouse_byoc.cli.stack import StackOption
 from clickhouse_byoc.cli.warehouses import bucket_role, create_delete
 from clickhouse_byoc.cli.warehouses import credentials as warehouse_credentials
+from clickhouse_byoc.cli.warehouses import declared as warehouse_declared
 from clickhouse_byoc.cli.warehouses import importing as warehouse_importing
 from clickhouse_byoc.cli.warehouses import keys as warehouse_keys
 from clickhouse_byoc.cli.warehouses import loss as warehouse_loss
@@ -167,6 +168,8 @@ def is_about(event: Document, warehouse: str) -> bool:
 
 app.command()(create_delete.create)
 app.command("import")(warehouse_importing.import_database)
+app.command()(warehouse_declared.export)
+app.command()(warehouse_declared.reapply)
 app.command()(warehouse_upgrading.upgrade)
 app.command("scale-keeper")(warehouse_members.scale_keeper)
 app.command("recover-keeper")(warehouse_recovery.recover_keeper)

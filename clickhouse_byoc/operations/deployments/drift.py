@@ -6,9 +6,14 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
+from clickhouse_byoc.contract.declared import record
+from clickhouse_byoc.contract.names import NAMESPACE
+from clickhouse_byoc.infra.state_layers import OWN_OBJECTS, resource_of
 from clickhouse_byoc.operations.clouds import cloud_of_types
+from clickhouse_byoc.operations.declared import read_objects
 from clickhouse_byoc.operations.deployments.audit_log import AuditLog, Who
 from clickhouse_byoc.operations.deployments.deployment import Deployment
+from clickhouse_byoc.operations.deployments.events import Change
 from clickhouse_byoc.operations.deployments.lifecycle import SILENT, preview_refresh
 from clickhouse_byoc.operations.deployments.listener import Listener
 from clickhouse_byoc.operations.deployments.progress import Changed
@@ -31,11 +36,28 @@ def find_drift(
 ) -> list[Drift]:
     """Compares the recorded state with the cloud. Changes nothing and records nothing."""
     changed = preview_refresh(deployment, options, listener).progress.changed
+    changed += find_key_drift(deployment)
     if not changed:
         return []
     recorded = {each["urn"]: each for each in deployment.state().get("resources") or ()}
     cloud = cloud_of_types(each["type"] for each in recorded.values())
     return attribute_changes(changed, recorded, cloud.audit_log(deployment.environment))
+
+
+def find_key_drift(deployment: Deployment) -> list[Changed]:
+    """Returns the stack's warehouses and services in which a declared key has another value."""
+    resources = deployment.state().get("resources") or ()
+    urns = {
+        (each["type"].rpartition(":")[2], each["id"].rpartition("/")[2]): each["urn"]
+        for each in resources
+        if each["type"].startswith(OWN_OBJECTS) and "id" in each
+    }
+    found = []
+    for live in read_objects(deployment.cluster(), NAMESPACE) if urns else ():
+        urn = urns.get((live["kind"], live["metadata"]["name"]))
+        if urn and (keys := tuple(each.as_drift() for each in record.find_drift(live))):
+            found.append(Changed(resource=resource_of(urn), change=Change.UPDATE, properties=keys))
+    return found
 
 
 def attribute_changes(

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from dataclasses import dataclass, field
 
+from clickhouse_byoc.contract.declared.lines import KEY_LINE
 from clickhouse_byoc.infra.state_layers import ORDER, Resource
 from clickhouse_byoc.operations.deployments.events import (
     Change,
@@ -80,6 +81,8 @@ class Progress:
         self.broken: list[Resource] = []
         self.warnings: list[str] = []
         self.notes: list[str] = []
+        self.key_changes: dict[str, list[str]] = {}
+        """The changed keys of each warehouse and service, such as `service reports`."""
         self.maybe_corrupt = False
         self.closed = False
 
@@ -151,6 +154,8 @@ class Progress:
             text = f"{said.resource}: {said.message}" if said.resource else said.message
             if text not in self.warnings:
                 self.warnings.append(text)
+        elif found := KEY_LINE.fullmatch(said.message):
+            self.key_changes.setdefault(found[1], []).append(found[2])
         else:
             self.notes.append(said.message)
 

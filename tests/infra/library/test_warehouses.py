@@ -26,7 +26,7 @@ def declared():
     return run_program(lambda: declare(aws.Deployment("byoc", {**SMALL, **DOMAIN})))
 
 
-def test_they_are_the_objects_that_listing_them_gives_but_follow_changes():
+def test_they_are_the_objects_that_listing_them_gives():
     services = [
         {"name": "writer", "role": "primary"},
         {"name": "reader", "role": "secondary", "replicas": 1},
@@ -40,7 +40,7 @@ def test_they_are_the_objects_that_listing_them_gives_but_follow_changes():
     ):
         assert declared().named(own).inputs == listed.named(f"byoc.{other}").inputs
         assert declared().named(own).provider_name == "byoc.kubernetes"
-        assert declared().named(own).ignore_changes == ()
+        assert declared().named(own).ignore_changes == ("spec",)
     assert declared().outputs["host"] == "writer-private.db.example.com"
 
 

@@ -28,6 +28,7 @@ class RiskCategory(StrEnum):
     EXPOSURE = "exposure"
     IMAGES = "images"
     DOWNTIME = "downtime"
+    PRICE = "price"
 
 
 TITLES = {
@@ -37,6 +38,7 @@ TITLES = {
     RiskCategory.EXPOSURE: "More network access",
     RiskCategory.IMAGES: "Other images",
     RiskCategory.DOWNTIME: "Downtime or restarts",
+    RiskCategory.PRICE: "Another price",
 }
 
 

@@ -10,6 +10,7 @@ from clickhouse_byoc.operations.plans.clouds import CLOUDS, merge_tables
 from clickhouse_byoc.operations.plans.risks.tables import (
     Guard,
     changes_to,
+    falls,
 )
 from clickhouse_byoc.operations.plans.steps import Step
 from clickhouse_byoc.policies.shapes import at, kind_of
@@ -60,6 +61,18 @@ GUARDS = (
         path="spec.dataRetention",
         weaker=changes_to("delete"),
         says="its data will now be deleted with its primary (dataRetention `delete`)",
+    ),
+    Guard(
+        type=WAREHOUSE,
+        path="spec.backup.retentionHours",
+        weaker=falls,
+        says="backups are kept for {new} hours instead of {old}, and older ones are deleted",
+    ),
+    Guard(
+        type=WAREHOUSE,
+        path="spec.backup.enabled",
+        weaker=changes_to(False),
+        says="it is no longer backed up",
     ),
 )
 DATA_CHECKS = merge_tables(cloud.data_checks for cloud in CLOUDS)

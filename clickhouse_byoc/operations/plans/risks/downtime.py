@@ -71,6 +71,19 @@ INTERRUPTIONS = (
         felt=falls,
         says="is scaled down from {old} to {new} replicas without interruption",
     ),
+    *(
+        Interruption(
+            type=f"{OWN}:Service",
+            path=f"spec.{path}",
+            felt=falls,
+            says=f"gets smaller: {what} falls from {{old}} to {{new}}",
+        )
+        for path, what in {
+            "memory.minGib": "the GiB of a replica",
+            "memory.maxGib": "the most GiB of a replica",
+            "scaling.horizontal.maxReplicas": "the most replicas",
+        }.items()
+    ),
     Interruption(
         type=f"{OWN}:Warehouse",
         path="spec.keeper.replicas",

@@ -167,6 +167,8 @@ def removed_restrictions(step: Step) -> Iterator[str]:
         yield f"is deleted: {LIMITS[kind]}"
     if kind in EXPOSURE_CHECKS and step.old and step.new:
         yield from EXPOSURE_CHECKS[kind](step)
+    if step.new and at(step.old, "spec.allowlist") and not at(step.new, "spec.allowlist"):
+        yield "**no longer has an allow-list**: it accepts whoever the load balancers admit"
     if kind.endswith(":NetworkPolicy") and step.old and step.new:
         was, will = (set(as_list(at(p, "spec.policyTypes"))) for p in (step.old, step.new))
         for type_ in sorted(was - will):

@@ -6,8 +6,13 @@ from typing import Annotated, Literal
 
 from fastapi import APIRouter, Response
 
-from clickhouse_byoc.contract.query_settings import QUERY_SETTINGS, QuerySetting, Value
-from clickhouse_byoc.operations.services.query_settings import checked_settings, known_setting
+from clickhouse_byoc.contract.query_settings import (
+    QUERY_SETTINGS,
+    QuerySetting,
+    Value,
+    checked_settings,
+    known_setting,
+)
 from clickhouse_byoc.server.api.access import ServiceAccess, on_service
 from clickhouse_byoc.server.api.answers import services as answers
 from clickhouse_byoc.server.api.describing import describe

@@ -65,7 +65,7 @@ config:
   #     sender: alerts@example.com
   #     server: smtp.example.com:587
 
-  # Made with the deployment. Later changes are made by `byoc warehouse` and `byoc service`.
+  # `byoc up` applies each key that you change here. Changes by commands stay otherwise.
   byoc:warehouses:
     - name: main
       services:

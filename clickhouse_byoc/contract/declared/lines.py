@@ -1,0 +1,7 @@
+"""Words about declared keys that the program and the commands share."""
+
+import re
+
+REAPPLY = "byoc warehouse reapply"
+KEY_LINE = re.compile(r"((?:warehouse|service) [a-z0-9-]+): (.+ -> .+)")
+"""Matches the line that the program logs for each key that an update changes."""

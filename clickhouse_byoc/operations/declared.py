@@ -1,0 +1,106 @@
+"""Compares warehouses and services with what their code declares: see decision 0191."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from clickhouse_byoc.contract.declared.keys import KEYS, Values, find_key, section_of
+from clickhouse_byoc.contract.declared.lines import REAPPLY
+from clickhouse_byoc.contract.declared.record import (
+    KeyChange,
+    changed_keys,
+    find_drift,
+    reapply,
+    value_text,
+    values_of,
+)
+from clickhouse_byoc.contract.declared.specs import new_spec, read_values
+from clickhouse_byoc.contract.documents import Document, ReadOnlyDocument
+from clickhouse_byoc.contract.outline import warehouse_name_of
+from clickhouse_byoc.contract.stored_spec import stored_spec
+from clickhouse_byoc.operations.cluster import SERVICE, WAREHOUSE, Cluster
+from clickhouse_byoc.operations.existing_objects import existing_object
+
+KINDS = {kind.name: kind for kind in (WAREHOUSE, SERVICE)}
+BASIS = ("access", "memoryGib", "disk", "storageProfile", "version")
+"""The defaults of other keys depend on these."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class Reapplication:
+    live: Document
+    wanted: Document
+    changes: Sequence[KeyChange]
+    left: Sequence[KeyChange]
+    """These keys differ from the code too, but are fixed at creation."""
+
+
+def subject_of(document: ReadOnlyDocument) -> str:
+    return f"{document['kind'].lower()} {document['metadata']['name']}"
+
+
+def read_objects(cluster: Cluster, namespace: str, warehouse: str | None = None) -> list[Document]:
+    """Returns the warehouses and then the services: all, or those of one warehouse."""
+    services = cluster.list(SERVICE, namespace)
+    if warehouse is None:
+        return [*cluster.list(WAREHOUSE, namespace), *services]
+    own = (each for each in services if warehouse_name_of(each) == warehouse)
+    return [existing_object(cluster, WAREHOUSE, warehouse, namespace), *own]
+
+
+def plan_reapplication(documents: Sequence[Document]) -> list[Reapplication]:
+    pairs = ((live, reapply(live)) for live in documents if find_drift(live))
+    return [
+        Reapplication(
+            live=live, wanted=wanted, changes=changed_keys(live, wanted), left=find_drift(wanted)
+        )
+        for live, wanted in pairs
+    ]
+
+
+def carry_out(cluster: Cluster, plan: Reapplication) -> None:
+    """Fails if the spec has changed since the plan, whose values a person has confirmed."""
+    kind, metadata = KINDS[plan.live["kind"]], plan.live["metadata"]
+    cluster.replace_spec(kind, metadata, stored_spec(plan.live), stored_spec(plan.wanted))
+
+
+def departure_note(patch: ReadOnlyDocument, changed: ReadOnlyDocument) -> str:
+    """Returns one line if the patch has set a declared key to another value than the code has."""
+    kind, spec = changed.get("kind", ""), stored_spec(patch)
+    if kind not in KEYS or not spec:
+        return ""
+    found = ((each, find_key(kind, each.key)) for each in find_drift(changed))
+    keys = [f"{e.key}: {value_text(e.new)}" for e, key in found if key and is_set(spec, key[1])]
+    if not keys:
+        return ""
+    return (
+        f"The code of the deployment declares {', '.join(keys)}. Your change stays until the code's"
+        f" value changes, or someone runs `{REAPPLY}`."
+    )
+
+
+def is_set(patch: ReadOnlyDocument, path: Sequence[str]) -> bool:
+    """A patch that removes a section sets all of its fields."""
+    name, *rest = path
+    return name in patch and (not rest or patch[name] is None or is_set(patch[name], rest))
+
+
+def export_section(documents: Sequence[Document]) -> Document:
+    """Returns the entry of `byoc:warehouses` for a warehouse and its services, in that order."""
+    warehouse, *services = documents
+    services.sort(key=lambda each: values_of(each)["role"] != "primary")
+    return entry_of(warehouse) | {"services": [entry_of(each) for each in services]}
+
+
+def entry_of(document: ReadOnlyDocument) -> Document:
+    """Leaves out each key whose value a new object gets anyway."""
+    kind, values = document["kind"], values_of(document)
+    basis: Values = {name: values[name] for name in BASIS if name in values}
+    plain, based = (read_values(kind, new_spec(kind, each)) for each in ({}, basis))
+    usual = based | {name: plain.get(name) for name in BASIS}
+    own = {name: value for name, value in values.items() if value != usual.get(name)}
+    if "scaling.horizontal" in values:
+        own.pop("replicas", None)
+    own.pop("warehouse", None)
+    return {"name": document["metadata"]["name"], **section_of(kind, own)}

@@ -1,0 +1,88 @@
+"""Applies the keys that the code has changed to an existing warehouse or service: decision 0191.
+
+Pulumi ignores the spec of such an object, and updates only the record of its declared keys. Right
+before that, a hook of the engine changes the live spec.
+"""
+
+import asyncio
+import os
+from contextlib import suppress
+
+import pulumi
+
+from clickhouse_byoc.common.kubeconfig import open_http
+from clickhouse_byoc.common.kubeconfig.api_errors import translate_errors
+from clickhouse_byoc.common.kubeconfig.files import parse_document
+from clickhouse_byoc.components.hooks import before_update
+from clickhouse_byoc.components.kubernetes.guarded_provider import provider_of
+from clickhouse_byoc.contract.declared.keys import Values
+from clickhouse_byoc.contract.declared.lines import REAPPLY
+from clickhouse_byoc.contract.declared.record import (
+    changed_keys,
+    find_drift,
+    find_fixed_edits,
+    follow_code,
+    recorded_values,
+)
+from clickhouse_byoc.contract.documents import Document
+from clickhouse_byoc.contract.names import API_VERSION, NAMESPACE
+from clickhouse_byoc.errors import ChangedMeanwhileError, MissingPermissionError, OperationError
+
+MAX_ATTEMPTS = 5
+
+
+def follow_edits(
+    resource: str, kind: str, name: str, declared: Values, opts: pulumi.ResourceOptions
+) -> pulumi.ResourceOptions:
+    """Returns `opts` with the hook. `resource` is the object's name in the program."""
+    provider, subject = provider_of(opts), f"{kind.lower()} {name}"
+
+    async def apply_edits(_: pulumi.ResourceHookArgs) -> None:
+        kubeconfig = await provider.cluster.future() if provider else None
+        if kubeconfig is None:
+            pulumi.log.warn(f"The cluster is not known yet, so the changes of {subject} are not.")
+            return
+        try:
+            before, after = await asyncio.to_thread(update_object, kubeconfig, kind, name, declared)
+        except OperationError as error:
+            raise pulumi.RunError(error.problem) from None
+        for change in changed_keys(before, after):
+            pulumi.log.info(f"{subject}: {change}")
+        if recorded_values(before) is None and (drift := find_drift(after)):
+            pulumi.log.warn(
+                f"The code differs from {subject}, which stays as it is: "
+                + "; ".join(each.as_drift() for each in drift)
+                + f". Correct the code, or run `{REAPPLY}` after the update."
+            )
+
+    hook = before_update(f"{resource}-follows-{kind}-{name}", apply_edits, in_previews=True)
+    return opts.merge(hook).merge(pulumi.ResourceOptions(ignore_changes=["spec"]))
+
+
+def object_path(kind: str, name: str) -> str:
+    return f"/apis/{API_VERSION}/namespaces/{NAMESPACE}/{kind.lower()}s/{name}"
+
+
+def update_object(
+    kubeconfig: str, kind: str, name: str, declared: Values
+) -> tuple[Document, Document]:
+    """Returns the object before and after the edits. A preview only lets the API server check
+    them, if its role may."""
+    path, is_preview = object_path(kind, name), pulumi.runtime.is_dry_run()
+    params = {"fieldManager": "byoc"} | ({"dryRun": "All"} if is_preview else {})
+    with open_http(parse_document(kubeconfig), os.environ) as client:
+        for left in reversed(range(MAX_ATTEMPTS)):
+            with translate_errors(f"read {kind.lower()} {name}"):
+                live = client.get(path).raise_for_status().json()
+            for each in find_fixed_edits(live, declared):
+                raise OperationError(f"{kind} {name}: {each}: this key is fixed at creation.")
+            wanted = follow_code(live, declared)
+            tolerated = (ChangedMeanwhileError,) if left else ()
+            with suppress(*tolerated):  # the next attempt starts from the new version
+                with (
+                    suppress(*[MissingPermissionError] * is_preview),  # a role for previews
+                    translate_errors(f"change {kind.lower()} {name}"),
+                ):
+                    client.put(path, params=params, json=wanted).raise_for_status()
+                return live, wanted
+    raise AssertionError("the last attempt returns or raises")

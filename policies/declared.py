@@ -1,0 +1,20 @@
+"""Shows the rules what the code declares for a warehouse or a service: see decision 0191."""
+
+from clickhouse_byoc.contract.declared.keys import KEYS
+from clickhouse_byoc.contract.declared.record import recorded_values
+from clickhouse_byoc.contract.declared.specs import SCHEMAS, new_spec
+from clickhouse_byoc.contract.schemas.defaults import with_defaults
+from clickhouse_byoc.policies.images import OWN_OBJECTS
+from clickhouse_byoc.policies.rule import Props
+
+
+def as_declared(type_: str, props: Props) -> Props:
+    """The engine passes the spec with which the object was created, because it ignores changes."""
+    declared = recorded_values(props) if type_ in OWN_OBJECTS else None
+    if declared is None:
+        return props
+    kind = type_.rpartition(":")[2]
+    with_keys, spec = {key.path[0] for key in KEYS[kind]}, props["spec"]
+    others = {name: spec[name] for name in spec if name not in with_keys}
+    wanted = others | with_defaults(SCHEMAS[kind], new_spec(kind, declared))
+    return {"kind": kind, "metadata": props["metadata"], "spec": wanted}
