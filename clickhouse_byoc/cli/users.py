@@ -53,7 +53,11 @@ def create(
     service: ServiceArgument,
     name: UserArgument,
     access: Annotated[
-        UserAccess, typer.Option(metavar="read-only|read-write|admin", help="What the user may do.")
+        UserAccess,
+        typer.Option(
+            metavar="|".join(UserAccess),
+            help="read-write changes rows, and schema also defines tables.",
+        ),
     ] = UserAccess.READ_ONLY,
     databases: Annotated[
         list[str] | None,
@@ -68,6 +72,8 @@ def create(
     """Create a user, and print its password once."""
     user, password = users_of(service, stack, namespace).create(name, access, databases or ())
     say(f"Created {user.name}, with {user.access} access to {describe_databases(user)}.")
+    if databases and access in (UserAccess.SCHEMA, UserAccess.ADMIN):
+        say("Who defines tables can reach beyond these databases: docs/users.md#defining-tables")
     print_password(user, password, as_json=as_json)
 
 

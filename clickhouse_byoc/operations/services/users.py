@@ -32,6 +32,8 @@ OWN_PREFIXES = ("_", "byoc_", "access-", "sql_console_", MYSQL_USER_PREFIX)
 """Name prefixes of the product's own users, which are neither listed nor changed."""
 MAX_NAME_LENGTH = 100
 CUSTOM = "custom"
+GROUPS = {"CREATE", "DROP"}
+"""`system.grants` lists a whole group in place of its members."""
 FOR_MYSQL = "double_sha1_password"
 PASSWORD_METHODS = ("no_password", "plaintext_password", "sha256_password", "bcrypt_password")
 SYSTEM_DATABASES = ("system", "information_schema", "INFORMATION_SCHEMA", LOCAL_DATABASE)
@@ -183,6 +185,7 @@ def describe_user(user: Row, grants: Sequence[Row], roles: Sequence[str]) -> Dat
 def access_of(grants: Sequence[Row]) -> str:
     """The level that describes the grants on each of their databases, or else `custom`."""
     levels = set()
+    of_level = {level: set(text.split(", ")) for level, text in statements.PRIVILEGES.items()}
     for place in {each["database"] for each in grants}:
         here = [each for each in grants if each["database"] == place]
         names = {each["privilege"] for each in here}
@@ -191,10 +194,12 @@ def access_of(grants: Sequence[Row]) -> str:
             levels.add(CUSTOM)
         elif "ALL" in passed_on or {"SELECT", "INSERT", "TRUNCATE", "BACKUP"} <= passed_on:
             levels.add(UserAccess.ADMIN)
-        elif "SELECT" in names and names <= set(statements.READING.split(", ")):
+        elif "SELECT" in names and names <= of_level[UserAccess.READ_ONLY]:
             levels.add(UserAccess.READ_ONLY)
-        elif {"SELECT", "INSERT"} <= names and names <= statements.READ_WRITE_PRIVILEGES:
+        elif {"SELECT", "INSERT"} <= names and names <= of_level[UserAccess.READ_WRITE]:
             levels.add(UserAccess.READ_WRITE)
+        elif {"SELECT", "INSERT"} <= names and names - GROUPS <= of_level[UserAccess.SCHEMA]:
+            levels.add(UserAccess.SCHEMA)
         else:
             levels.add(CUSTOM)
     return str(levels.pop()) if len(levels) == 1 else CUSTOM

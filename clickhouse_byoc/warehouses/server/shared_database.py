@@ -66,6 +66,11 @@ PINNED_SETTINGS = {
 RELOADED_PINS = {
     # Replicas apply an ALTER without it, so Keeper would get a definition that none can create.
     "enable_positional_arguments_for_projections": Setting(0, since=(25, 12)),
+    # The server checks the grant for an engine only if the statement names it. So every user could
+    # create a temporary MergeTree table, with a disk in any folder.
+    "default_temporary_table_engine": Setting("Memory"),
+    # Only this validation checks that the user may read the tables in a mutation's subqueries.
+    "validate_mutation_query": Setting(1, since=(24, 11)),
 }
 RELOADED_KEEP_REPEATS = {
     # A replicated table would skip an INSERT that equals a recent one, even after a DELETE.
@@ -95,7 +100,7 @@ EARLIER_DEFAULTS = {
     "kill_throw_if_noop": Setting(0, since=(26, 11)),
 }
 """Only a server that is known to have these gets them. `compatibility` covers the others."""
-RELOADED_REVISION = "3"
+RELOADED_REVISION = "4"
 """Running replicas get the groups above without being replaced. Raise this with each change."""
 
 TABLE_SETTINGS = {

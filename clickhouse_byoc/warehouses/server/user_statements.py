@@ -12,18 +12,28 @@ from clickhouse_byoc.warehouses.server.statements import identifier, literal
 class UserAccess(StrEnum):
     READ_ONLY = "read-only"
     READ_WRITE = "read-write"
+    SCHEMA = "schema"
     ADMIN = "admin"
 
 
 READING = "SELECT, SHOW, dictGet"
 WRITING = (
-    "INSERT, ALTER TABLE, ALTER VIEW, CREATE DATABASE, CREATE TABLE, CREATE VIEW,"
-    " CREATE DICTIONARY, DROP DATABASE, DROP TABLE, DROP VIEW, DROP DICTIONARY, TRUNCATE, OPTIMIZE,"
+    "INSERT, ALTER UPDATE, ALTER DELETE, TRUNCATE, OPTIMIZE,"
     " SYSTEM VIEWS, SYSTEM SYNC REPLICA, SYSTEM SYNC DATABASE REPLICA"
 )
 """The ingress needs the last two to make a change visible on all replicas before it answers."""
-READ_WRITE_PRIVILEGES = {*f"{READING}, {WRITING}".split(", "), "CREATE", "DROP"}
-"""These are the names in `system.grants`, which lists a whole group in place of its members."""
+DEFINING = (
+    "ALTER TABLE, ALTER VIEW, CREATE DATABASE, CREATE TABLE, CREATE VIEW, CREATE DICTIONARY,"
+    " DROP DATABASE, DROP TABLE, DROP VIEW, DROP DICTIONARY"
+)
+"""No setting keeps a definition within its database: it may name a disk in any folder."""
+PRIVILEGES = {
+    UserAccess.READ_ONLY: READING,
+    UserAccess.READ_WRITE: f"{READING}, {WRITING}",
+    UserAccess.SCHEMA: f"{READING}, {WRITING}, {DEFINING}",
+}
+OWN_ROWS_ONLY = "allow_nondeterministic_mutations = 0 CONST"
+"""The server runs a mutation with its own rights, and so would read any dictionary for the user."""
 SYSTEM_TABLES = (
     *("parts", "parts_columns", "detached_parts", "mutations", "merges", "replicas"),
     *("data_skipping_indices", "projections", "clusters", "macros"),
@@ -72,8 +82,9 @@ def grant_access(name: str, access: UserAccess, databases: Sequence[str]) -> lis
         if not databases:
             return found
     else:
-        privileges = READING if access is UserAccess.READ_ONLY else f"{READING}, {WRITING}"
-        found = [f"GRANT {privileges} ON {each} TO {user}" for each in places]
+        found = [f"GRANT {PRIVILEGES[access]} ON {each} TO {user}" for each in places]
+    if databases and access is UserAccess.READ_WRITE:
+        found.insert(0, f"ALTER USER {user} SETTINGS {OWN_ROWS_ONLY}")
     if not databases:
         found += [f"REVOKE ALL ON {own}.* FROM {user}" for own in ("system", LOCAL_DATABASE)]
     tables = ", ".join(f"SELECT ON system.{each}" for each in SYSTEM_TABLES)

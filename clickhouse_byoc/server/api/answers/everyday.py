@@ -13,7 +13,7 @@ from clickhouse_byoc.server.api.answers.base import Answer
 class DatabaseUser(Answer):
     id: UUID
     name: str
-    access: Literal["read-only", "read-write", "admin", "custom"]
+    access: Literal["read-only", "read-write", "schema", "admin", "custom"]
     """`custom` stands for other grants or roles, which `SHOW GRANTS` lists."""
     databases: Sequence[str]
     """Those on which it has grants. Empty if they are on all, or if it has none."""
@@ -109,6 +109,6 @@ class TableRestore(Answer):
     missing: Sequence[str]
     """Objects that have failed, each with the reason. The state is then `failed`."""
     warnings: Sequence[str]
-    """Such as a TTL that removes restored rows, or row policies that do not cover a copy."""
+    """Such as a TTL that removes restored rows, or the row policies that a copy has got."""
     started_at: datetime | None = None
     finished_at: datetime | None = None

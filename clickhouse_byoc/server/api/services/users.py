@@ -37,7 +37,7 @@ Administrator = Annotated[ServiceAccess, Depends(administrator)]
 class NewDatabaseUser(Body):
     name: str
     access: UserAccess = UserAccess.READ_ONLY
-    """What the user may do."""
+    """`read-write` changes rows. `schema` also defines tables, and is no security boundary."""
     databases: list[str] = Field(default_factory=list, max_length=100)
     """Default: all, including later ones."""
 
