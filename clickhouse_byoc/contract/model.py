@@ -13,7 +13,7 @@ from clickhouse_byoc.contract.keeper_recovery import Recovery, trouble_message
 from clickhouse_byoc.contract.loss import Loss
 from clickhouse_byoc.contract.metadata import Metadata
 from clickhouse_byoc.contract.releases import Images, Release
-from clickhouse_byoc.contract.restore import EarlierRestores, Restore
+from clickhouse_byoc.contract.restore import EarlierRestores, Restore, RestorePhase
 from clickhouse_byoc.contract.routing import Routing
 from clickhouse_byoc.contract.seeded_restart import SeededRestart
 from clickhouse_byoc.contract.separation import account_prefix
@@ -104,6 +104,9 @@ class Warehouse(WarehouseSpec, Metadata):
     earlier_restore_ended_at: datetime | None = None
     earlier_restores: EarlierRestores | None = None
     activation_request: str = ""
+    accepts_missing_access: bool = False
+    names_system_tables: bool = True
+    """The spec has the field `systemTables`."""
     created_at: datetime | None = None
     writes_packed_parts: bool = False
     """This is set for good once packed parts are wanted and every replica can read them."""
@@ -146,6 +149,16 @@ class Warehouse(WarehouseSpec, Metadata):
         )
 
     @property
+    def is_closed(self) -> bool:
+        """Whether clients are refused, because users or their restrictions are not restored yet."""
+        if self.restore_from is None or self.restore is None:
+            return self.restore_from is not None
+        if self.restore.ended and self.accepts_missing_access:
+            return False
+        is_early = self.restore.phase in (RestorePhase.PENDING, RestorePhase.CHOSEN)
+        return is_early or self.restore.missing_access is not None
+
+    @property
     def has_keys(self) -> bool:
         return self.encryption is None or self.encryption.made > 0
 
@@ -174,6 +187,8 @@ class Service(ServiceSpec, Metadata):
     front: Front = Front.REPLICAS
     front_replica: str | None = None
     """The only replica that its address leads to. Empty if none is chosen yet, and None for all."""
+    is_closed: bool = False
+    """Its warehouse admits no client."""
     outer_host: str = ""
     """The service's host name outside the cluster, if it has one."""
     has_mysql_port: bool = False

@@ -17,6 +17,7 @@ from clickhouse_byoc.contract.model import Deployment, Requests, Service, Wareho
 from clickhouse_byoc.contract.mysql import MYSQL_FACT
 from clickhouse_byoc.contract.names import (
     ACTIVATE,
+    ADMIT_CLIENTS,
     DELETED_DAYS_FACT,
     DISCARD,
     RECOVER_KEEPER,
@@ -59,6 +60,7 @@ RECORDED_FIELDS = (
     "loss",
     "eraseRefusedAt",
     "earlierRestores",
+    "systemTables",
 )
 """The fields of a warehouse's status from which `Warehouse` has attributes."""
 
@@ -77,6 +79,10 @@ def warehouse_from(document: ReadOnlyDocument) -> Warehouse:
     if spec.get("encryption") is not None:  # an empty section turns it on too
         made = recorded.encryption.data_keys if recorded.encryption else 0
         wanted["encryption"] = replace(wanted.get("encryption", Encryption()), made=made)
+    if "systemTables" not in spec:
+        # Only releases from before this field have left it out of both the spec and the status.
+        is_new = not status.get("phase") and not meta.get("finalizers")
+        wanted["system_tables_granted"] = is_new or recorded.system_tables_granted
     return Warehouse(
         **metadata_fields(document),
         **wanted,
@@ -95,6 +101,8 @@ def warehouse_from(document: ReadOnlyDocument) -> Warehouse:
         loss_acknowledgement=notes.get(ACKNOWLEDGE_LOSS, ""),
         parts_request=notes.get(RESTORE_PARTS, ""),
         activation_request=notes.get(ACTIVATE, ""),
+        accepts_missing_access=notes.get(ADMIT_CLIENTS) == "true",
+        names_system_tables="systemTables" in spec,
         scratch=bool(run_of(meta)),
     )
 

@@ -42,6 +42,11 @@ class RestoreStage(StrEnum):
     """Only in a drill: each table is mutated."""
 
 
+class MissingAccess(StrEnum):
+    PENDING = "Pending"
+    FAILED = "Failed"
+
+
 class RestoreReason(StrEnum):
     NO_BACKUP = "NoSuchBackup"
     NOT_DONE = "BackupNotDone"
@@ -192,6 +197,10 @@ class Restore:
         str, Field("Why that request failed.", cut=1000, omit_default=True)
     ] = ""
     raises_versions: Annotated[bool, RAISES_VERSIONS] = False
+    missing_access: Annotated[
+        MissingAccess | None,
+        Field("Why users, roles or row policies are missing. No client is admitted meanwhile."),
+    ] = None
 
     @property
     def ended(self) -> bool:

@@ -30,6 +30,7 @@ from clickhouse_byoc.contract.warehouse_rules import SPEC_RULES
 
 VERSION_PATTERN = r"^[0-9]+\.[0-9]+(\.[0-9]+){0,2}(-[a-z0-9.]+)?$"
 MAX_DATA_KEYS = 50
+SYSTEM_TABLES_FLAG = flag(["everyone", "granted"], true="granted")
 
 
 class Retention(StrEnum):
@@ -262,13 +263,13 @@ class WarehouseSpec:
         Field(
             "Who can read the system tables, whose logs contain the texts of all queries: every"
             " user, or only users with a grant for them. Time-limited access to system tables"
-            " requires granted. After a change, new replicas replace the existing ones.",
+            " requires granted, which the controller writes into a new warehouse. After a change,"
+            " new replicas replace the existing ones.",
             key="systemTables",
-            convert=flag(["everyone", "granted"], true="granted"),
-            defaulted=True,
+            convert=SYSTEM_TABLES_FLAG,
         ),
     ] = False
-    """The default applies to objects that earlier releases stored without the field."""
+    """The schema has no default, because that would also apply to stored objects."""
     retention: Annotated[
         Retention,
         Field(

@@ -16,6 +16,7 @@ from clickhouse_byoc.contract.schemas.records import read
 from clickhouse_byoc.contract.storage import StorageStatus
 from clickhouse_byoc.contract.table_restore import TableRestore
 from clickhouse_byoc.contract.warehouse_data import WarehouseData
+from clickhouse_byoc.contract.warehouse_spec import SYSTEM_TABLES_FLAG
 
 PHASES = ("Pending", "Creating", "Ready", "Scaling", "Degraded", "Deleting")
 
@@ -97,6 +98,14 @@ class WarehouseReport(ObjectStatus):
     ] = None
     services: Annotated[int | None, Field("Number of services in the warehouse.", minimum=0)] = None
     credentials_secret: Annotated[str, Field("Name of the Secret with the passwords.")] = ""
+    system_tables_granted: Annotated[
+        bool,
+        Field(
+            "Who can read the system tables. It stays if the field is removed from the spec.",
+            key="systemTables",
+            convert=SYSTEM_TABLES_FLAG,
+        ),
+    ] = False
     recovery: Annotated[
         Recovery | None, Field("The last recovery from a Keeper that lost its data.")
     ] = None

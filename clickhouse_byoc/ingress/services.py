@@ -22,7 +22,7 @@ from clickhouse_byoc.ingress.routes import RoutedService, routed_service, runnin
 from clickhouse_byoc.object_cache.informer import Informer, Scope
 from clickhouse_byoc.object_cache.object_store import Change, ObjectStore
 from clickhouse_byoc.warehouses.manifests.parts import SERVER_APP
-from clickhouse_byoc.warehouses.manifests.service import ACTIVATOR_SELECTOR, FRONT
+from clickhouse_byoc.warehouses.manifests.service import ACTIVATOR_SELECTOR, CLOSED, FRONT
 
 OURS, KUBERNETES = "our Service", "Service"
 HEADLESS = "None"
@@ -100,6 +100,7 @@ class Services:
         name = change.document["metadata"]["name"]
         address = change.document["spec"].get("clusterIP", "")
         gone = change.event == "DELETED" or address in ("", HEADLESS)
+        gone |= change.document.get("front") == CLOSED  # no host name leads to it then
         selector = change.document["spec"].get("selector") or {}
         asleep = not gone and selector.get(APP_LABEL) == ACTIVATOR_SELECTOR[APP_LABEL]
         asleep &= change.document.get("front") != Front.HELD

@@ -12,7 +12,7 @@ from lightkube.types import PatchType
 
 from clickhouse_byoc.cli.backups.table_restores import print_result
 from clickhouse_byoc.cli.errors import CliError
-from clickhouse_byoc.contract.names import ACTIVATE
+from clickhouse_byoc.contract.names import ACTIVATE, ADMIT_CLIENTS
 from clickhouse_byoc.contract.table_restore import Step, TableRequest, TableRestore
 from clickhouse_byoc.operations.cluster import BACKUP, SERVICE, WAREHOUSE
 from tests.cli.conftest import Byoc
@@ -172,3 +172,13 @@ def test_an_activation_reports_the_answer_to_its_request(
     controller.join()
     assert (answer.code, error in answer.err) == (code, True)
     assert "shop.clicks (Kafka)" in answer.out
+
+
+@pytest.mark.parametrize(("phase", "code"), [("Done", 0), ("Failed", 0), ("Restoring", 1)])
+def test_clients_can_be_admitted_once_the_restore_has_ended(
+    play: Play, byoc: Byoc, phase: str, code: int
+) -> None:
+    restored_into(play, phase)
+    assert byoc("backup", "admit-clients", "again").code == code
+    found = play.client.get(WAREHOUSE.resource(), "again", namespace="clickhouse")
+    assert (ADMIT_CLIENTS in (found["metadata"].get("annotations") or {})) == (code == 0)

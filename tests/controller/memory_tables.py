@@ -5,6 +5,7 @@ from dataclasses import dataclass, field
 
 from clickhouse_byoc.controller.clickhouse.sql_client import Row
 from clickhouse_byoc.controller.cluster import Login
+from clickhouse_byoc.warehouses.server.inventory_statements import ROW_POLICIES
 from clickhouse_byoc.warehouses.server.view_sources import CATALOG
 
 ROWS = 1000
@@ -17,6 +18,11 @@ class MemoryTables:
     """Rows, by name."""
     engine: str = "Replicated"
     policies: set[str] = field(default_factory=set)
+    """The drafts that are hidden."""
+    rules: list[str] = field(default_factory=list)
+    """The definitions of other row policies."""
+    without_policies: set[str] = field(default_factory=set)
+    """Addresses of replicas that have not got these."""
     operations: dict[str, dict[str, Row]] = field(default_factory=dict)
     """By address and ID."""
     outcome: Row = field(default_factory=lambda: {"status": "RESTORED", "error": ""})
@@ -34,11 +40,16 @@ class MemoryTables:
         fail(self.errors, statement)
         if statement == CATALOG:
             return self.catalog
+        if "AS stored_as FROM system.tables" in statement:
+            return [{"stored_as": ".inner_id.1"}]
+        if statement == ROW_POLICIES:
+            lags = address in self.without_policies
+            return [{"text": each} for each in self.rules if not lags]
         strings = re.findall(r"'([^']*)'", statement) or [""]
         drafts = {name: n for name, n in self.tables.items() if name.startswith(strings[-1])}
         known = self.operations.get(address, {})
         return {
-            "settings": [],
+            **{name: [] for name in ("settings", "users", "grants", "privileges")},
             "databases": [{"engine": self.engine}],
             "tables": [{"name": name} for name in self.tables],
             "row_policies": [
@@ -63,7 +74,9 @@ class MemoryTables:
     def run(self, login: Login, address: str, statement: str, settings: object = None) -> None:
         fail(self.errors, statement)
         names = re.findall(r"`?sales`?\.`?(\w+)", statement)
-        if statement.startswith("CREATE ROW POLICY"):
+        if statement.startswith("CREATE ROW POLICY OR REPLACE"):
+            self.rules.append(statement.replace(" OR REPLACE", "", 1))
+        elif statement.startswith("CREATE ROW POLICY"):
             self.policies.add(names[0])
         elif statement.startswith("DROP ROW POLICY"):
             self.policies.discard(names[0])

@@ -4,9 +4,10 @@ from typing import Any
 
 import pytest
 
-from clickhouse_byoc.contract.names import ACTIVATE, GROUP
+from clickhouse_byoc.contract.names import ACTIVATE, ADMIT_CLIENTS, GROUP, REPLICA_LABEL
 from clickhouse_byoc.controller.backups.restore_repairs import RestoreRepairs
 from clickhouse_byoc.controller.cluster import Key
+from clickhouse_byoc.warehouses.manifests.service import CLOSED, FRONT
 from tests.controller.api_view import api_service
 from tests.controller.backup_steps import ask, fill_pond, finish, restored, status
 from tests.controller.stage import PRIMARY, SMALL, Stage
@@ -65,6 +66,76 @@ def test_no_service_is_running_before_the_data_is_complete(lake: Stage) -> None:
     shown = api_service(lake, "pool")
     assert (shown["state"], shown["restore"]["state"]) == ("running", "done")
     assert shown["restore"]["message"] == restored(lake)["message"] != ""
+
+
+def admits_clients(stage: Stage, name: str) -> bool:
+    """At the ingress, at the address inside the cluster and at the pods, which must agree."""
+    address = stage.kube.present("Service", "clickhouse", f"pond-{name}")
+    policy = stage.kube.present("NetworkPolicy", "clickhouse", f"pond-{name}-clients")
+    [answer] = {
+        address["metadata"]["annotations"][FRONT] != CLOSED,
+        address["spec"]["selector"].get(REPLICA_LABEL) != "none",
+        bool(policy["spec"].get("ingress")),
+    }
+    return answer
+
+
+def restore_users(stage: Stage) -> None:
+    """The warehouse has the services `pool` and `side`."""
+    users = b"CREATE TABLE system.users (`name` String) ENGINE = SystemUsers"
+    stage.backup_sql.store.files = {"metadata/system/users.sql": users}
+    ask(stage, "second")
+    finish(stage, "second")
+    fill_pond(stage, backup="second")
+    listed = [{"cidr": "10.0.0.0/8"}]
+    stage.edit("pool", allowlist=listed)
+    side = {"warehouse": "pond", "role": "secondary", "replicas": 1, "memory": SMALL}
+    stage.kube.person_makes("Service", "side", side | {"allowlist": listed, "routing": "spread"})
+    stage.run(lambda: stage.serving("pool"))
+
+
+def admit_clients(stage: Stage) -> None:
+    change = {"metadata": {"annotations": {ADMIT_CLIENTS: "true"}}}
+    stage.kube.patch(f"{GROUP}/Warehouse", "clickhouse", "pond", change)
+
+
+def test_no_client_is_admitted_before_the_restore_has_ended(lake: Stage) -> None:
+    restore_users(lake)
+    admit_clients(lake)
+
+    def has_ended() -> bool:
+        is_done = restored(lake).get("phase") == "Done"
+        assert is_done or not admits_clients(lake, "pool")
+        return is_done
+
+    lake.run(has_ended).run_until_running("pool").run_until_running("side")
+    assert admits_clients(lake, "pool")
+    assert admits_clients(lake, "side")
+
+
+def test_a_warehouse_whose_users_have_failed_stays_closed_until_it_is_opened(lake: Stage) -> None:
+    lake.backup_sql.failing = (("data", "system.users"),)
+    restore_users(lake)
+    until(lake, "Done")
+    lake.restart()
+    lake.run(lambda: lake.status("side")["phase"] == "Degraded")
+    for name in ("pool", "side"):
+        assert (lake.status(name)["phase"], admits_clients(lake, name)) == ("Degraded", False)
+        assert "admit-clients pond" in condition(lake, name, "Service", "Ready")["message"]
+    admit_clients(lake)
+    lake.run_until_running("pool").run_until_running("side")
+    assert admits_clients(lake, "pool")
+    assert admits_clients(lake, "side")
+
+
+def test_a_warehouse_that_an_earlier_release_has_restored_stays_open(lake: Stage) -> None:
+    lake.backup_sql.failing = (("data", "system.users"),)
+    restore_users(lake)
+    until(lake, "Done")
+    status = lake.kube.present(f"{GROUP}/Warehouse", "clickhouse", "pond")["status"]
+    del status["restore"]["missingAccess"]
+    lake.restart()
+    assert admits_clients(lake.run_until_running("pool"), "pool")
 
 
 def test_a_statement_that_is_always_rejected_ends_the_restore(lake: Stage) -> None:

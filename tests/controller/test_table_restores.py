@@ -289,3 +289,23 @@ def test_a_view_that_cannot_be_bound_is_named_in_the_result(scene: Scene) -> Non
     scene.sql.catalog, scene.sql.errors = UNBOUND, {"MODIFY COMMENT": refusal}
     [warning] = scene.end(Step.DONE, WHOLE).warnings
     assert warning.startswith("view sales.v gets no rows") and "UNKNOWN_IDENTIFIER" in warning
+
+
+def test_a_copy_gets_its_name_only_when_every_replica_has_its_row_policy(scene: Scene) -> None:
+    scene.sql.rules = ["CREATE ROW POLICY own ON sales.orders FOR SELECT USING n = 1 TO app"]
+    scene.request(replace(REQUEST, table="orders", new_table="before"))
+    copier = scene.reach(Step.RENAMING).replica
+    cluster = scene.stage.world.cluster
+    peers = cluster.peers(cluster.services_of(Key("clickhouse", "lake")))
+    scene.sql.without_policies = {each.address for each in peers if each.rid != copier}
+    assert "lacks the row policies" in scene.go_on().waiting_for
+    assert "before" not in scene.sql.tables
+    scene.sql.without_policies = set()
+    scene.end(Step.DONE, BEFORE | {"before": ROWS})
+    assert len(scene.sql.rules) == 2
+
+
+def test_nothing_is_restored_while_a_row_policy_may_hide_grants(scene: Scene) -> None:
+    scene.sql.rules = ["CREATE ROW POLICY blind ON system.grants FOR SELECT USING 0 TO ALL"]
+    assert "may hide grants" in scene.go_on().waiting_for
+    assert scene.sql.tables == BEFORE

@@ -31,6 +31,7 @@ from tests.stack.operating import (
     SERVICES,
     WAREHOUSES,
     kill_controller,
+    settle,
 )
 from tests.stack.sql import (
     NAMESPACE,
@@ -101,6 +102,7 @@ def restored(stack: Checkout, under_load: dict[str, Any]) -> Iterator[Client]:
             service = stack.kube().get(SERVICES, RESTORED, namespace=NAMESPACE)
             assert service["status"]["phase"] == "Creating"
         wait_for(lambda: has_ended(stack, RESTORED), within_s=WITHIN_S, what="a restore")
+        settle(stack, RESTORED)  # it admits clients only now
         yield connect(stack, service_address(stack, RESTORED, RESTORED), warehouse=RESTORED)
     finally:
         clear_away(stack, RESTORED)
@@ -164,6 +166,7 @@ def elsewhere(stack: Checkout, carried: dict[str, str]) -> Iterator[Client]:
             primary = {"warehouse": ELSEWHERE, "role": "primary", "replicas": 2, "memory": memory}
             create(stack, SERVICES, ELSEWHERE, primary)
             wait_for(lambda: has_ended(stack, ELSEWHERE), within_s=WITHIN_S, what="a restore")
+            settle(stack, ELSEWHERE)
             address = service_address(stack, ELSEWHERE, ELSEWHERE)
             yield connect(stack, address, warehouse=ELSEWHERE)
         finally:

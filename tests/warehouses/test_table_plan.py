@@ -110,25 +110,6 @@ def test_a_batch_limits_the_tables_of_a_round() -> None:
     assert rounds(replace(state, batch=2), found) == [["a", "b"], ["c", "d"]]
 
 
-@pytest.mark.parametrize(
-    ("policies", "warns"),
-    [
-        ([], False),
-        ([("shop", "t")], True),
-        ([("shop", "")], True),
-        ([("shop", "t"), ("copy", "")], False),
-        ([("shop", "other")], False),
-    ],
-)
-def test_a_copy_without_its_row_policies_is_named(policies, warns: bool) -> None:
-    rows = [{"short_name": "p", "database": d, "table": t} for d, t in policies]
-    found = plan.warnings_for(*planned(COPY, table("t")), rows)
-    assert [text.partition(" do not")[0] for text in found] == [
-        "the row policies of shop.t"
-    ] * warns
-    assert plan.warnings_for(*planned(IN_PLACE, table("t")), rows) == ()
-
-
 def test_the_options_survive_in_the_request_and_are_left_out_when_unset() -> None:
     assert parse_request(replace(COPY, without_ttl=True).as_text()).without_ttl is True
     assert parse_request(COPY.as_text()) == COPY

@@ -135,6 +135,21 @@ def activate(
     print_line(f"{view.inactive_count} objects of {warehouse} were activated.")
 
 
+def admit_clients(
+    warehouse: Annotated[str, typer.Argument(metavar="WAREHOUSE", help="The restored warehouse.")],
+    stack: StackOption = None,
+    namespace: NamespaceOption = NAMESPACE,
+) -> None:
+    """Admit clients to a warehouse whose users or row policies could not all be restored.
+
+    A user whose row policy is missing sees all rows, so check them first.
+    """
+    from clickhouse_byoc.cli.connection import backups_of
+
+    backups_of(stack, namespace).admit_clients(warehouse)
+    print_line(f"{warehouse} admits clients in a few seconds.")
+
+
 def drill(
     warehouse: Annotated[
         str, typer.Argument(metavar="WAREHOUSE", help="Warehouse whose backup is tested.")

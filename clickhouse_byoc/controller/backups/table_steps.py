@@ -13,6 +13,7 @@ from functools import cached_property
 from clickhouse_byoc.clouds.object_store import StoreError
 from clickhouse_byoc.contract.backup import TableFigures
 from clickhouse_byoc.contract.table_restore import MAX_OBJECTS, Step, TableRestore
+from clickhouse_byoc.controller.backups.copy_protection import CopyProtection
 from clickhouse_byoc.controller.backups.files import BackupFiles
 from clickhouse_byoc.controller.backups.interfaces import RefusedError
 from clickhouse_byoc.controller.backups.packed_parts import newest_versions
@@ -23,6 +24,7 @@ from clickhouse_byoc.controller.cluster import Login, Peer
 from clickhouse_byoc.sql.definition import Definition
 from clickhouse_byoc.warehouses.backups import table_plan as plan
 from clickhouse_byoc.warehouses.backups import table_restore as statements
+from clickhouse_byoc.warehouses.backups.isolation import MATERIALIZED_VIEW
 from clickhouse_byoc.warehouses.backups.manifest import DEFINITIONS, table_of
 from clickhouse_byoc.warehouses.backups.statements import cancel
 from clickhouse_byoc.warehouses.backups.table_statistics import figures
@@ -71,10 +73,13 @@ class TableSteps:
             state = plan.with_plan(state, found.values(), existing)
             if not state.tables and not state.views:
                 raise RefusedError(f"nothing can be restored: {'; '.join(state.skipped[:5])}")
-            warnings = plan.warnings_for(state, found, self.rows(statements.POLICIES))
+            warnings = plan.warnings_for(state, found)
             warnings += (*plan.describe_not_included(request, self.source().not_included),)
             total = sum(each.bytes for each in statements.figures_in(state, self.source().figures))
             state = replace(state, warnings=warnings, total_bytes=total)
+            refuse_taken_names(state, state.tables, existing)
+            copies = plan.copies_of(state, (*state.tables, *state.views))
+            state = self.protection.with_warnings(state, copies)
         refuse_taken_names(state, [t for t in state.tables if t not in state.finished], existing)
         state = replace(plan.with_round(state, found), replica=self.peer.rid)
         self.drop_drafts(state, keep=statements.drafts_of(state).values())
@@ -112,6 +117,13 @@ class TableSteps:
     @cached_property
     def creator(self) -> Creator:
         return Creator(sql=self.sql, login=self.login, peer=self.peer)
+
+    @cached_property
+    def protection(self) -> CopyProtection:
+        files = self.source().files
+        return CopyProtection(
+            sql=self.sql, login=self.login, peer=self.peer, serving=self.serving, files=files
+        )
 
     def create(
         self, state: TableRestore, found: dict[str, Definition], table: str, name: str
@@ -212,6 +224,8 @@ class TableSteps:
         if lost := [table for table in done if request.new_name(table)[1] not in existing]:
             raise RefusedError(f"the draft of {lost[0]} was dropped")
         refuse_taken_names(state, list(left), existing, restored=done)
+        views = [v for v in state.in_round(state.views) if request.new_name(v)[1] not in existing]
+        self.protection.protect(plan.copies_of(state, (*left, *views)))
         for table, draft in left.items():
             self.run(rename_table(request.new_database, draft, request.new_name(table)[1]))
         self.drop_policies(state)
@@ -233,6 +247,8 @@ class TableSteps:
                 state = state.without(each.table, f"it would write to {written}, which is missing")
                 continue
             state = self.create(state, found, each.table, state.request.new_name(each.table)[1])
+            if each.kind == MATERIALIZED_VIEW and not each.target and not state.lacks(each.table):
+                self.protect_inner_table(each, state.request.new_name(each.table))
             if each.key in with_rows and not state.lacks(each.table):
                 state = self.fill(state, each, operations)
         made = state.in_round(state.views)
@@ -240,6 +256,12 @@ class TableSteps:
         copies = (replace(found[n], database=new[0], table=new[1]) for n, new in names.items())
         warnings = (*state.warnings, *plan.describe_unreplicated(copies, state.replica))
         return self.end_round(replace(state, finished=(*state.finished, *made), warnings=warnings))
+
+    def protect_inner_table(self, view: Definition, copy: tuple[str, str]) -> None:
+        """It can be read under its own name, which is known only now. It has no rows yet."""
+        original = (view.database, statements.INNER + view.uuid)
+        for row in self.rows(statements.inner_table(*copy)):
+            self.protection.protect({original: (copy[0], row["stored_as"])})
 
     def fill(self, state: TableRestore, each: Definition, known: dict[str, Row]) -> TableRestore:
         """The server refuses to restore into a table with rows, so nothing arrives twice. It only

@@ -6,6 +6,7 @@ from enum import StrEnum
 from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.contract.names import (
     ACTIVATE,
+    ADMIT_CLIENTS,
     DISCARD,
     PIPE_LABEL,
     RECOVER_KEEPER,
@@ -165,6 +166,7 @@ def user_fields(document: ReadOnlyDocument) -> object:
         asked.get(DISCARD),
         asked.get(SKIP_LAST_BACKUP),
         asked.get(ACTIVATE),
+        asked.get(ADMIT_CLIENTS),
         asked.get(RECOVER_KEEPER),
     )
 

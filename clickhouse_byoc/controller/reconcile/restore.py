@@ -12,6 +12,7 @@ from clickhouse_byoc.contract.backup import Backup
 from clickhouse_byoc.contract.model import Service, Warehouse
 from clickhouse_byoc.contract.restore import (
     MAX_LISTED_NAMES,
+    MissingAccess,
     Restore,
     RestorePhase,
     RestoreReason,
@@ -195,7 +196,7 @@ def take_step(step: RestoreStep, view: RestoreView, warehouse: Warehouse, world:
             return send(step.restore, view, warehouse, world)
         case RestoreAction.LEAVE_OUT:
             sender = sender_of(view.seen.restore, view, warehouse, world)
-            return step.restore.with_differing([sender.describe_failure(view.seen.error)])
+            return sender.with_failure(step.restore, view.seen.error)
         case RestoreAction.COMPARE:
             compared = compare_with_backup(step.restore, view, warehouse, world)
             if warehouse.restore_from and warehouse.restore_from.drill:
@@ -296,6 +297,8 @@ def try_tables(restore: Restore, view: RestoreView, world: World) -> Restore:
 
 
 def finish(restore: Restore, world: World) -> Restore:
+    if restore.missing_access is MissingAccess.PENDING:
+        restore = replace(restore, missing_access=None)
     return replace(restore, phase=RestorePhase.DONE, finished_at=world.clock())
 
 

@@ -5,7 +5,7 @@ from dataclasses import dataclass, replace
 from functools import cached_property, reduce
 
 from clickhouse_byoc.contract.model import Warehouse
-from clickhouse_byoc.contract.restore import MAX_LISTED_NAMES, Restore, RestoreStage
+from clickhouse_byoc.contract.restore import MAX_LISTED_NAMES, MissingAccess, Restore, RestoreStage
 from clickhouse_byoc.controller.backups.files import BackupFiles
 from clickhouse_byoc.controller.backups.interfaces import BackupTools, RefusedError, keys_of
 from clickhouse_byoc.controller.backups.packed_parts import newest_versions
@@ -126,8 +126,11 @@ class RestoreSender:
         versions = newest_versions(self.files, lambda key: key not in left_out)
         self.tools.sql.raise_versions(self.login, self.peer, versions)
 
-    def describe_failure(self, error: str) -> str:
-        """Names the object that has failed alone."""
+    def with_failure(self, after: Restore, error: str) -> Restore:
+        """Records the object that has failed alone."""
         unit = self.units[self.restore.position]
         why = describe_error(reduce(without_secrets, unit, error))
-        return batches.describe_failure(unit, self.restore, self.warehouse.name, why)
+        if batches.is_access(unit):
+            after = replace(after, missing_access=MissingAccess.FAILED)
+        finding = batches.describe_failure(unit, self.restore, self.warehouse.name, why)
+        return after.with_differing([finding])

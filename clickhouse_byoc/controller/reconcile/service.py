@@ -249,6 +249,7 @@ def observe_service(
     service = with_client_route(
         with_deployment_addresses(service, deployment), neighbours, memory, reported, replicas
     )
+    service = replace(service, is_closed=warehouse is not None and warehouse.is_closed)
     secondaries = tuple(sorted(s.name for s in siblings if s.name != service.name))
     watcher = IdleChecker(
         databases=world.databases,

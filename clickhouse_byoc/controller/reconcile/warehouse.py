@@ -5,6 +5,7 @@ from dataclasses import dataclass, replace
 from datetime import timedelta
 
 from clickhouse_byoc.common.cluster_error import ClusterError
+from clickhouse_byoc.contract.limits import NEW_SYSTEM_TABLES
 from clickhouse_byoc.contract.model import Deployment, Service, Warehouse
 from clickhouse_byoc.contract.service_status import State
 from clickhouse_byoc.contract.warehouse_status import WarehouseStatus
@@ -69,6 +70,9 @@ def reconcile_warehouse(key: Key, world: World) -> timedelta | None:
         return None
     warehouse, reported = found
     try:
+        if warehouse.system_tables_granted and not warehouse.names_system_tables:
+            world.cluster.change_spec(warehouse, {"systemTables": NEW_SYSTEM_TABLES})
+            return NOW
         if warehouse.finalizing:
             world.cluster.take_over_objects(warehouse)
         view = observe_warehouse(warehouse, world)

@@ -9,7 +9,7 @@ from typing import Any
 
 from clickhouse_byoc.contract.backup_record import backup_document, deletion_request
 from clickhouse_byoc.contract.documents import Document
-from clickhouse_byoc.contract.names import ACTIVATE, NAMESPACE
+from clickhouse_byoc.contract.names import ACTIVATE, ADMIT_CLIENTS, NAMESPACE
 from clickhouse_byoc.contract.objects import requested_warehouse
 from clickhouse_byoc.contract.outline import outline_from, warehouse_name_of
 from clickhouse_byoc.contract.routing import initial_routing
@@ -249,6 +249,17 @@ class Backups:
                 f"`byoc warehouse show {warehouse}` shows the details.",
             )
         return view
+
+    def admit_clients(self, warehouse: str) -> None:
+        """Opens a warehouse whose restore has ended without all its users and row policies."""
+        document = existing_object(self.cluster, WAREHOUSE, warehouse, self.namespace)
+        if restore_view(document).phase not in ("Done", "Failed"):
+            raise OperationError(
+                f"No restore into {warehouse} has ended.",
+                f"`byoc warehouse show {warehouse}` shows the details.",
+            )
+        change = {"metadata": {"annotations": {ADMIT_CLIENTS: "true"}}}
+        self.cluster.patch(WAREHOUSE, warehouse, self.namespace, change)
 
     def request_activation(self, warehouse: str) -> str:
         """Returns the token that the controller answers with."""

@@ -30,7 +30,7 @@ STATES: dict[Step, Literal["in_progress", "done", "failed"]] = {
     Step.FAILED: "failed",
 }
 Restorer = Annotated[ServiceAccess, on_service(Permission.MANAGE_BACKUPS, Permission.SQL_ADMIN)]
-"""A restore needs SQL_ADMIN because it creates tables, and no row policy covers a new name."""
+"""A restore needs SQL_ADMIN because it creates tables and row policies."""
 
 router = APIRouter()
 

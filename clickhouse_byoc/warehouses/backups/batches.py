@@ -34,11 +34,17 @@ def units_of(
     return [access, *((each,) for each in system if each.table not in ACCESS_TABLES), *objects]
 
 
+def is_access(unit: Unit) -> bool:
+    """Returns whether a unit that has failed is that of the users and their restrictions."""
+    return all(each.database == "system" and each.table in ACCESS_TABLES for each in unit)
+
+
 def describe_failure(unit: Unit, restore: Restore, warehouse: str, why: str) -> str:
-    if len(unit) != 1:
+    if is_access(unit):
         return (
             f"users: not all users, roles, row policies, profiles and quotas were restored ({why})."
-            " Check the restrictions of each user before anyone connects"
+            " No client is admitted. Check the restrictions of each user with `byoc sql SERVICE"
+            f" --replica ID`, and then run `byoc backup admit-clients {warehouse}`"
         )
     [each] = unit
     if each.database == "system":

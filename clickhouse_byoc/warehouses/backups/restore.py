@@ -8,6 +8,7 @@ from enum import StrEnum
 from clickhouse_byoc.contract.backup import Backup, TableFigures
 from clickhouse_byoc.contract.image_names import release_of, tag_of
 from clickhouse_byoc.contract.restore import (
+    MissingAccess,
     Restore,
     RestoreFrom,
     RestorePhase,
@@ -215,6 +216,7 @@ def begin(seen: RestoreSeen, now: datetime) -> RestoreStep:
         sent=False,
         started_at=seen.restore.started_at or now,
         raises_versions=True,
+        missing_access=MissingAccess.PENDING,
     ).because(RestoreReason.STARTED)
     return RestoreStep(action=RestoreAction.BEGIN, restore=with_new_id(seen, begun))
 

@@ -20,22 +20,32 @@ def unfinished_restore(warehouse: Warehouse | None) -> Restore | None:
     return None if restore.phase is RestorePhase.DONE else restore
 
 
+def restore_in_the_way(warehouse: Warehouse | None) -> Restore | None:
+    """The restore of a warehouse that lacks data, or admits no client."""
+    is_closed = warehouse is not None and warehouse.is_closed
+    return unfinished_restore(warehouse) or (warehouse.restore if warehouse and is_closed else None)
+
+
 def phase_during_restore(phase: Phase, warehouse: Warehouse | None) -> Phase:
     """Replicas serve while the data arrives, but the service is not running before it has."""
-    restore = unfinished_restore(warehouse)
+    restore = restore_in_the_way(warehouse)
     if restore is None or phase not in SERVING:
         return phase
-    return Phase.DEGRADED if restore.phase is RestorePhase.FAILED else Phase.CREATING
+    return Phase.DEGRADED if restore.ended else Phase.CREATING
 
 
 def with_restore(conditions: list[Condition], warehouse: Warehouse | None) -> list[Condition]:
     """The conditions of a service; `Ready` says that it waits for the restore."""
-    restore = unfinished_restore(warehouse)
-    if restore is None or restore.started_at is None:
+    restore = restore_in_the_way(warehouse)
+    if warehouse is None or restore is None or restore.started_at is None:
         return [*conditions, *conditions_after_restores(warehouse)]
-    failed = restore.phase is RestorePhase.FAILED
-    reason = RESTORE_FAILED if failed else "Restoring"
+    reason = RESTORE_FAILED if restore.ended else "Restoring"
     message = f"the data of the backup is not complete: {restore.message or restore.reason.value}"
+    if restore.ended and warehouse.is_closed:
+        message = (
+            "no client is admitted, because users or row policies may be missing (check them, and"
+            f" run `byoc backup admit-clients {warehouse.name}`); {message}"
+        )
     return [
         replace(each, holds=False, reason=reason, message=message) if each.type == "Ready" else each
         for each in conditions

@@ -4,7 +4,6 @@ import re
 import shlex
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
-from typing import Any
 
 from clickhouse_byoc.contract.table_restore import TableRequest, TableRestore
 from clickhouse_byoc.sql.definition import Definition
@@ -141,26 +140,15 @@ def describe_rows_option(state: TableRestore, warehouse: str, each: Definition) 
     )
 
 
-def warnings_for(
-    state: TableRestore, found: Mapping[str, Definition], policies: Sequence[Mapping[str, Any]]
-) -> tuple[str, ...]:
-    """`policies` are the row policies of the warehouse. One without a table covers a database."""
+def warnings_for(state: TableRestore, found: Mapping[str, Definition]) -> tuple[str, ...]:
     request, names = state.request, (*state.tables, *state.views)
-    on: dict[Key, set[str]] = {}
-    for row in policies:
-        on.setdefault((row["database"], row["table"]), set()).add(row["short_name"])
-
-    def covering(key: Key) -> set[str]:
-        return on.get(key, set()) | on.get((key[0], ""), set())
-
-    exposed = [n for n in names if covering(found[n].key) - covering(request.new_name(n))]
     expiring = [".".join(request.new_name(n)) for n in names if expires_rows(found[n])]
-    unprotected = (
-        f"the row policies of {some(found[name].name for name in exposed)} do not cover the copy,"
-        f" so every user who may read {request.target} sees all rows. Create them for it too"
-    )
-    dropped = request.without_ttl or request.rows_only
-    return (*([unprotected] if exposed else []), *describe_ttl(expiring, dropped=dropped))
+    return describe_ttl(expiring, dropped=request.without_ttl or request.rows_only)
+
+
+def copies_of(state: TableRestore, names: Iterable[str]) -> dict[Key, Key]:
+    """Returns the new name of each object, by its name in the backup."""
+    return {(state.request.database, name): state.request.new_name(name) for name in names}
 
 
 def describe_not_included(request: TableRequest, notes: Iterable[str]) -> list[str]:

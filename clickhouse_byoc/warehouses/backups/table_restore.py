@@ -28,6 +28,7 @@ from clickhouse_byoc.warehouses.server.sharing_statements import replicated_defi
 from clickhouse_byoc.warehouses.server.statements import identifier, literal
 
 DRAFT_PREFIX = "_byoc_restore_"
+INNER = ".inner_id."
 POLICIES = "SELECT short_name, database, table FROM system.row_policies"
 OPERATIONS = "SELECT id, toString(status) AS status, error, bytes_read FROM system.backups"
 
@@ -80,6 +81,11 @@ def tables_in(database: str) -> str:
         f"SELECT name FROM system.tables {where}"  # noqa: S608 - quoted
         f" UNION ALL SELECT table FROM system.detached_tables {where}"
     )
+
+
+def inner_table(database: str, view: str) -> str:
+    where = f"database = {literal(database)} AND name = {literal(view)}"
+    return f"SELECT '{INNER}' || toString(uuid) AS stored_as FROM system.tables WHERE {where}"  # noqa: S608 - quoted
 
 
 def creations(

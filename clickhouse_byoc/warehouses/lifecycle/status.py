@@ -295,6 +295,7 @@ def warehouse_status(
         encryption=encryption,
         services=services,
         credentials_secret=warehouse.secret_name,
+        system_tables_granted=warehouse.system_tables_granted,
         since=since(phase, before, now),
         conditions=merge_conditions(conditions, before, warehouse.generation, now),
     )

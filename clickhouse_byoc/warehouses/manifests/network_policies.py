@@ -50,7 +50,7 @@ def network_policy(
     service: Service, name: str, pods: dict[str, str], ports: list[Manifest]
 ) -> Manifest:
     spec: Manifest = {"podSelector": {"matchLabels": dict(pods)}, "policyTypes": ["Ingress"]}
-    if service.allowlist and ports:
+    if service.allowlist and ports and not service.is_closed:
         peers: list[Manifest] = [{"ipBlock": {"cidr": cidr}} for cidr in service.allowed_cidrs]
         if service.admits_all_pods:
             peers.append({"namespaceSelector": {}})

@@ -1,5 +1,7 @@
 """Kubernetes objects of a service, other than its replicas."""
 
+from dataclasses import replace
+
 from clickhouse_byoc.contract.ingress import MIGRATIONS
 from clickhouse_byoc.contract.model import Front, Service
 from clickhouse_byoc.contract.mysql import MYSQL_ENDPOINT
@@ -37,6 +39,8 @@ own selector has them, too. Servers of every release carry them."""
 FRONT, FRONT_REPLICA = f"{GROUP}/front", f"{GROUP}/front-replica"
 """Annotations on the Service for clients. The ingress reads the first. Without the second, a label
 that is no longer wanted in the selector would go unnoticed."""
+CLOSED = "closed"
+"""The value of FRONT while the service admits no client."""
 ACTIVATOR_OFFSETS = (0, 1)
 """Offsets from the activator's port of a service, for HTTP and for the native protocol."""
 
@@ -77,8 +81,11 @@ def peers(service: Service) -> Manifest:
 def clients(service: Service) -> Manifest:
     """Selects only replicas that the controller admitted, which excludes recreated pods, or the
     activator, where each service has its own ports."""
+    if service.is_closed:
+        service = replace(service, front=Front.REPLICAS, front_replica="")
+    front = CLOSED if service.is_closed else service.front.value
     only = {} if service.front_replica is None else {REPLICA_LABEL: service.front_replica or "none"}
-    notes = {FRONT: service.front.value, FRONT_REPLICA: only.get(REPLICA_LABEL, "all")}
+    notes = {FRONT: front, FRONT_REPLICA: only.get(REPLICA_LABEL, "all")}
     spec: Manifest = {
         "type": "ClusterIP",
         "selector": SERVER_SELECTOR | service_selector(service) | {SERVING_LABEL: "true"} | only,

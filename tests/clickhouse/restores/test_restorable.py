@@ -292,8 +292,9 @@ def test_rows_that_have_expired_are_named_or_kept(pair: TwoWarehouses, without_t
         state = restore(pair, table="t", new_name="back", without_ttl=without_ttl)
     finally:
         source.query("DROP ROW POLICY some ON t")
-    policies, ttl = state.warnings
-    assert "the row policies of default.t do not cover the copy" in policies
+        source.query("DROP ROW POLICY IF EXISTS `byoc_copy_of some ON default.t` ON back")
+    ttl, policies = state.warnings
+    assert "the row policies of default.back were set" in policies
     [of_warehouse] = pair.restore(backup="base", withoutTtl=without_ttl)["warnings"]
     operator(pair.target[0], "DROP ROW POLICY IF EXISTS some ON default.t")
     for text, server, name in ((ttl, source, "back"), (of_warehouse, pair.target[0], "t")):

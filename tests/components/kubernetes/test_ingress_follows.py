@@ -10,6 +10,7 @@ import httpx
 import pytest
 
 from clickhouse_byoc.ingress.services import Services
+from clickhouse_byoc.warehouses.manifests.service import CLOSED, FRONT
 from tests.components.kubernetes.cluster import Cluster
 from tests.kube_api import KubeApi
 from tests.waiting import wait_for
@@ -77,3 +78,16 @@ def test_a_service_is_known_while_it_exists(cluster: Cluster, services: Services
             cluster.http.delete(f"{PLAIN}/{name}")
     wait_for(lambda: not services.routed, within_s=60, what="the service gone")
     wait_for(lambda: not services.addresses, within_s=60, what="its address gone")
+
+
+def test_a_closed_service_has_no_address(cluster: Cluster, services: Services) -> None:
+    closed = client_service("lake-closed")
+    closed["metadata"]["annotations"] = {FRONT: CLOSED}
+    cluster.create(PLAIN, closed)
+    cluster.create(PLAIN, client_service("lake-open"))
+    try:
+        wait_for(lambda: "lake-open" in services.addresses, within_s=60, what="the later one")
+        assert "lake-closed" not in services.addresses
+    finally:
+        for name in ("lake-closed", "lake-open"):
+            cluster.http.delete(f"{PLAIN}/{name}")
