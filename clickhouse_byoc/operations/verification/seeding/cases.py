@@ -113,7 +113,11 @@ CASES = {
 }
 
 EVENTS = {
-    "merge": ("INSERT INTO {t} VALUES (1000, 1)", "OPTIMIZE TABLE {t} FINAL"),
+    # The other replica is held back meanwhile, so it cannot confirm the insert.
+    "merge": (
+        "INSERT INTO {t} SETTINGS insert_quorum = 0 VALUES (1000, 1)",
+        "OPTIMIZE TABLE {t} FINAL",
+    ),
     "mutation": ("ALTER TABLE {t} UPDATE v = 7 WHERE n < 9",),
     "delete": ("DELETE FROM {t} WHERE n < 9",),
     "type": ("ALTER TABLE {t} MODIFY COLUMN v String",),
