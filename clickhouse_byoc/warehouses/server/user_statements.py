@@ -23,14 +23,14 @@ WRITING = (
 )
 """The ingress needs the last two to make a change visible on all replicas before it answers."""
 DEFINING = (
-    "ALTER TABLE, ALTER VIEW, CREATE DATABASE, CREATE TABLE, CREATE VIEW, CREATE DICTIONARY,"
-    " DROP DATABASE, DROP TABLE, DROP VIEW, DROP DICTIONARY"
+    f"{WRITING}, ALTER TABLE, ALTER VIEW, CREATE DATABASE, CREATE TABLE, CREATE VIEW,"
+    " CREATE DICTIONARY, DROP DATABASE, DROP TABLE, DROP VIEW, DROP DICTIONARY"
 )
 """No setting keeps a definition within its database: it may name a disk in any folder."""
 PRIVILEGES = {
     UserAccess.READ_ONLY: READING,
     UserAccess.READ_WRITE: f"{READING}, {WRITING}",
-    UserAccess.SCHEMA: f"{READING}, {WRITING}, {DEFINING}",
+    UserAccess.SCHEMA: f"{READING}, {DEFINING}",
 }
 OWN_ROWS_ONLY = "allow_nondeterministic_mutations = 0 CONST"
 """The server runs a mutation with its own rights, and so would read any dictionary for the user."""
