@@ -29,7 +29,8 @@ def _nothing(name: str, inputs: Props) -> Props:
 
 def _account(name: str, inputs: Props) -> Props:
     email = f"{inputs['accountId']}@{inputs['project']}.iam.gserviceaccount.com"
-    return {"email": email, "member": f"serviceAccount:{email}"}
+    path = f"projects/{inputs['project']}/serviceAccounts/{email}"
+    return {"email": email, "member": f"serviceAccount:{email}", "name": path}
 
 
 def _cluster(name: str, inputs: Props) -> Props:

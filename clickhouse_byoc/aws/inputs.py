@@ -122,6 +122,7 @@ class StorageArgsDict(TypedDict, total=False):
     backup_archive_days: int | None
     backup_lock_days: int | None
     backup_replica: BackupReplicaArgsDict | None
+    spare_identities: int
     warehouse_buckets: Sequence[str]
 
 

@@ -87,6 +87,7 @@ class StorageArgsDict(TypedDict, total=False):
     backup_cool_days: int | None
     allowed_cidrs: Sequence[str | IPv4Network]
     allowed_subnets: Sequence[str]
+    spare_identities: int
     warehouse_buckets: Sequence[str]
 
 

@@ -7,7 +7,7 @@ from typing import NamedTuple, Protocol, TypeVar
 from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.contract.backup_plan import Place
 
-READS_AT_ONCE = 8
+READS_AT_ONCE, COPIES_AT_ONCE = 8, 32
 Wanted = TypeVar("Wanted")
 
 
@@ -21,6 +21,11 @@ class Span(NamedTuple):
     @property
     def last(self) -> int:
         return self.first + self.size - 1
+
+
+class File(NamedTuple):
+    path: str
+    size: int
 
 
 class StoreError(ClusterError):
@@ -54,6 +59,25 @@ class ObjectStore(Protocol):
     def erase(self, place: Place, keys: Mapping[str, str], folder: str) -> bool:
         """Delete some of the objects in the folder; True once none are left."""
         ...
+
+    # These use the identity of this process.
+
+    def list_files(self, place: Place, folder: str) -> Iterable[File]:
+        """Lists the objects in the folder, in the order of their names."""
+        ...
+
+    def copy(self, source: Place, target: Place, files: Sequence[File]) -> None:
+        """Lets the cloud copy objects of any size."""
+        ...
+
+    def is_empty(self, place: Place) -> bool:
+        """Deleted objects count, if servers could read or restore them."""
+        ...
+
+
+def copy_in_parallel(copy: Callable[[File], object], files: Iterable[File]) -> None:
+    with ThreadPoolExecutor(COPIES_AT_ONCE) as threads:
+        list(threads.map(copy, files))
 
 
 def read_in_parallel(read: Callable[[Wanted], bytes], wanted: Iterable[Wanted]) -> list[bytes]:

@@ -81,7 +81,7 @@ def place_arguments(deployment: Deployment, warehouse: Warehouse) -> list[str]:
     return [
         f"--cloud={deployment.cloud}",
         f"--region={deployment.region}",
-        f"--bucket={warehouse.data_bucket or deployment.data_bucket}",
+        f"--bucket={deployment.data_bucket_of(warehouse)}",
         f"--prefix={layout.prefix}",
         f"--folder={layout.folder}",
     ]

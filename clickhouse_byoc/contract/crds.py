@@ -12,7 +12,7 @@ from clickhouse_byoc.contract.pipes.status import PipeStatus
 from clickhouse_byoc.contract.schemas.parts import Schema, column, crd, rule, short_name_rule
 from clickhouse_byoc.contract.schemas.records import schema_of
 from clickhouse_byoc.contract.service_status import ServiceStatus
-from clickhouse_byoc.contract.warehouse_rules import NO_DOWNGRADE
+from clickhouse_byoc.contract.warehouse_rules import NO_DOWNGRADE, NO_LATE_IDENTITY
 from clickhouse_byoc.contract.warehouse_status import WarehouseStatus
 
 
@@ -28,7 +28,7 @@ WAREHOUSE = crd(
     description="Data and users shared by up to five services.",
     spec=warehouse_spec.SPEC,
     status=schema_of(WarehouseStatus, description="Observed state of the warehouse."),
-    rules=[short_name_rule("warehouse", MAX_WAREHOUSE_NAME_LENGTH), NO_DOWNGRADE],
+    rules=[short_name_rule("warehouse", MAX_WAREHOUSE_NAME_LENGTH), NO_DOWNGRADE, NO_LATE_IDENTITY],
     columns=[
         column("Phase", ".status.phase"),
         column("Version", ".status.version"),

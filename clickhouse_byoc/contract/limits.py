@@ -47,3 +47,4 @@ MAX_OLD_PASSWORD_MINUTES = 7 * 24 * 60
 
 ZONES = 3
 """A service with more replicas than this cannot count on a zone for each."""
+MAX_SPARE_IDENTITIES = 500

@@ -55,6 +55,8 @@ class Deployment:
     backup_bucket: str = ""
     backup_expiry_days: Mapping[str, int] = field(default_factory=dict, hash=False)  # by bucket
     monitoring_bucket: str = ""
+    identities: Mapping[str, tuple[str, str]] = field(default_factory=dict, hash=False)
+    """The pool of accounts for warehouses, each with its data bucket and its backup bucket."""
     keeps_deleted_objects: bool = True
     """False if the stack file has turned off the versions or the soft delete of its buckets."""
     image_server: str = "clickhouse/clickhouse-server"
@@ -83,6 +85,16 @@ class Deployment:
     fast_storage_classes: Mapping[int, str] = field(default_factory=dict, hash=False)  # by MiB/s
     hosting: Hosting | None = field(default=None, hash=False)
     """Settings for an existing cluster; None if the deployment has created its cluster."""
+
+    def data_bucket_of(self, warehouse: WarehouseSpec) -> str:
+        own = self.identities.get(warehouse.service_account)
+        return warehouse.data_bucket or (own[0] if own else self.data_bucket)
+
+    def backup_bucket_of(self, warehouse: WarehouseSpec) -> str:
+        if warehouse.backup.own_bucket:
+            return warehouse.backup.own_bucket.bucket
+        own = self.identities.get(warehouse.service_account)
+        return own[1] if own else self.backup_bucket
 
 
 @dataclass(frozen=True, kw_only=True)

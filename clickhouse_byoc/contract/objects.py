@@ -20,6 +20,7 @@ from clickhouse_byoc.contract.names import (
     ADMIT_CLIENTS,
     DELETED_DAYS_FACT,
     DISCARD,
+    IDENTITIES_FACT,
     RECOVER_KEEPER,
     SKIP_LAST_BACKUP,
     SLEEP,
@@ -165,6 +166,10 @@ def deployment_from(facts: Mapping[str, str], server_cloud: ServerCloud) -> Depl
         backup_bucket=facts.get("backup_bucket", ""),
         backup_expiry_days=expiry_days_from(facts),
         monitoring_bucket=facts.get("monitoring_bucket", ""),
+        identities={
+            account: (data, backup)
+            for account, data, backup in json.loads(facts.get(IDENTITIES_FACT, "[]"))
+        },
         keeps_deleted_objects=facts.get(DELETED_DAYS_FACT) != "0",
         image_server=facts.get("image_server", Deployment.image_server),
         image_keeper=facts.get("image_keeper", Deployment.image_keeper),

@@ -47,11 +47,18 @@ class MissingAccess(StrEnum):
     FAILED = "Failed"
 
 
+class CopyState(StrEnum):
+    COPYING = "Copying"
+    READY = "Ready"
+    ERASED = "Erased"
+
+
 class RestoreReason(StrEnum):
     NO_BACKUP = "NoSuchBackup"
     NOT_DONE = "BackupNotDone"
     INCOMPLETE = "BaseMissing"
     CHOSEN = "BackupChosen"
+    COPYING = "CopyingBackup"
     NO_REPLICA = "NoReplicaServes"
     STARTED = "Started"
     RESTORING = "Restoring"
@@ -122,6 +129,11 @@ class Restore:
     path: Annotated[
         str, Field("Path of the backup in the folder given by place.prefix.", omit_default=True)
     ] = ""
+    copy: Annotated[
+        CopyState | None,
+        Field("State of the backup's copy, if the servers may not read the original's folder."),
+    ] = None
+    copied_files: Annotated[int, Field("Number of files in that copy.", omit_default=True)] = 0
     databases: Annotated[tuple[str, ...], Field("Databases to restore.", items=DATABASE)] = ()
     local_databases: Annotated[
         tuple[str, ...],

@@ -7,11 +7,13 @@ functions keep every entry as written, including fields that the typed objects l
 from collections.abc import Collection, Iterable, Mapping
 
 from clickhouse_byoc.contract.documents import Document, ReadOnlyDocument
+from clickhouse_byoc.contract.names import IDENTITIES_FACT, SERVER_ACCOUNT, WAREHOUSE_BUCKETS_FACT
+from clickhouse_byoc.contract.separation import SHARED_PREFIX, account_prefix
 
+PLACE_FIELDS = ("dataBucket", "serviceAccount")
 DATA_FIELDS = (
     *("version", "image", "storageProfile", "acceptExperimental", "disk", "replicaVolume"),
-    # The identity that can read the source's backups may only write to the source's buckets.
-    *("dataBucket", "serviceAccount"),
+    *PLACE_FIELDS,
     # Tables refer to its macros, format schemas and keys.
     "serverConfig",
     "packedParts",
@@ -58,19 +60,39 @@ def private_endpoints_after(
     return [*kept.values(), *(each for each in add if each["id"] not in kept)]
 
 
-def restored_warehouse_spec(source: ReadOnlyDocument) -> Document:
+def restored_warehouse_spec(source: ReadOnlyDocument, facts: Mapping[str, str]) -> Document:
+    """The copy gets an identity of its own, unless the user has chosen the original's place."""
+    spec = data_fields(source) | stored_fields(source, RESTORED_FIELDS)
     own = backup_bucket(source)
-    kept = stored_fields(source, RESTORED_FIELDS) | ({"backup": own} if own else {})
-    return data_fields(source) | kept
+    if IDENTITIES_FACT not in facts:
+        return spec | ({"backup": own} if own else {})
+    if has_chosen_place(source, facts):
+        return {"serviceAccount": SERVER_ACCOUNT} | spec | ({"backup": own} if own else {})
+    return {name: value for name, value in spec.items() if name not in PLACE_FIELDS}
 
 
-def drill_warehouse_spec(source: ReadOnlyDocument) -> Document:
-    """The drill's warehouse is as small as possible, and leaves nothing behind."""
-    return data_fields(source) | {
-        "keeper": {"replicas": 1},
-        "dataRetention": "delete",
-        "backup": {"enabled": False, **backup_bucket(source)},
-    }
+def has_chosen_place(source: ReadOnlyDocument, facts: Mapping[str, str]) -> bool:
+    """Checks for a bucket or an account that the deployment has not created."""
+    bucket = source.get("backup", {}).get("bucket", {}).get("name")
+    account = source.get("serviceAccount", SERVER_ACCOUNT)
+    is_ours = account == SERVER_ACCOUNT or account_prefix(account) != SHARED_PREFIX
+    is_listed = bucket in facts.get(WAREHOUSE_BUCKETS_FACT, "").split()
+    return not is_listed and ("dataBucket" in source or not is_ours)
+
+
+def drill_warehouse_spec(source: ReadOnlyDocument, facts: Mapping[str, str]) -> Document:
+    """The drill's warehouse is as small as possible, and leaves nothing behind. It has only the
+    data and the users of its original, and so shares its identity."""
+    shared = {"serviceAccount": SERVER_ACCOUNT} if source and IDENTITIES_FACT in facts else {}
+    return (
+        shared
+        | data_fields(source)
+        | {
+            "keeper": {"replicas": 1},
+            "dataRetention": "delete",
+            "backup": {"enabled": False, **backup_bucket(source)},
+        }
+    )
 
 
 def data_fields(source: ReadOnlyDocument) -> Document:

@@ -2,8 +2,17 @@
 
 from clickhouse_byoc.contract.packed_parts import FIRST_RELEASE, describe_downgrade
 from clickhouse_byoc.contract.schemas.parts import rule
+from clickhouse_byoc.contract.separation import POOL_ACCOUNT
 
+KEEPS_ACCOUNT = (
+    "serviceAccount selects where the data is: keep it, or restore a backup into a new warehouse"
+)
 SPEC_RULES = [
+    rule(
+        f"!has(oldSelf.serviceAccount) || !oldSelf.serviceAccount.startsWith('{POOL_ACCOUNT}')"
+        " || has(self.serviceAccount) && self.serviceAccount == oldSelf.serviceAccount",
+        KEEPS_ACCOUNT,
+    ),
     rule(
         "has(self.encryption) == has(oldSelf.encryption)",
         "encryption cannot be enabled or disabled after creation: create another warehouse"
@@ -59,4 +68,12 @@ NO_DOWNGRADE = rule(
     f" || !has(self.spec.version) || {YEAR} * 100 + {MONTH}"
     f" >= {FIRST_RELEASE[0] * 100 + FIRST_RELEASE[1]}",
     describe_downgrade("spec.version"),
+)
+NO_LATE_IDENTITY = rule(
+    f"!has(self.spec.serviceAccount) || !self.spec.serviceAccount.startsWith('{POOL_ACCOUNT}')"
+    " || has(oldSelf.spec.serviceAccount)"
+    " && self.spec.serviceAccount == oldSelf.spec.serviceAccount"
+    " || !has(oldSelf.status) || !has(oldSelf.status.keeper)"
+    " || !has(oldSelf.status.keeper.founded) || !oldSelf.status.keeper.founded",
+    KEEPS_ACCOUNT,
 )

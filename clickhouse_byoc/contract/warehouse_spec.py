@@ -197,7 +197,7 @@ class WarehouseSpec:
         str,
         Field(
             "Kubernetes service account of the servers. Its identity in the cloud needs access to"
-            " the buckets. Defaults to the deployment's.",
+            " the buckets. By default, the controller enters one that no other warehouse has.",
             pattern=OBJECT_PATTERN,
             maxLength=253,
         ),

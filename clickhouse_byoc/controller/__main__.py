@@ -64,6 +64,7 @@ from clickhouse_byoc.controller.pipes.metrics import PipeMetrics
 from clickhouse_byoc.controller.pipes.objects import KubePipes
 from clickhouse_byoc.controller.pipes.tools import PipeTools
 from clickhouse_byoc.controller.query_durations import QueryDurations, poll_forever
+from clickhouse_byoc.controller.reconcile import identities
 from clickhouse_byoc.controller.reconcile.journal import ControllerMetrics, Journal
 from clickhouse_byoc.controller.reconcile.service import World
 
@@ -104,6 +105,7 @@ class Controller:
     backup_search: BackupSearch
     restores: table_restores.TableRestores
     repairs: RestoreRepairs
+    identities: identities.IdentityReview
     lease: Lease
     cloud: Cloud
     has_monitoring: bool
@@ -161,6 +163,9 @@ class Controller:
                 ),
                 asyncio.create_task(
                     check_forever(self.expiries.due, self.operator.may_act, certificates.EVERY)
+                ),
+                asyncio.create_task(
+                    check_forever(self.identities.due, self.operator.may_act, identities.EVERY)
                 ),
                 asyncio.create_task(check_forever(self.repairs.due, self.operator.may_act)),
                 asyncio.create_task(keep_up(self.kube, self.cloud, self.operator.may_act)),
@@ -295,6 +300,9 @@ def build_controller(
         ),
         repairs=RestoreRepairs(
             cluster=cluster, tools=world.backups, sql=patient_sql, namespace=namespace, clock=now
+        ),
+        identities=identities.IdentityReview(
+            cluster=cluster, tools=world.backups, namespace=namespace, clock=now
         ),
         lease=lease,
         has_monitoring=bool(args.prometheus_url),

@@ -120,7 +120,32 @@ class FailedStarts(Protocol):
     def end_repair(self, service: Service, rid: str) -> None: ...
 
 
+@dataclass(frozen=True, kw_only=True)
+class Ledger:
+    """The holders of the identities for warehouses, and the warehouses that exist."""
+
+    namespace: str
+    version: str
+    holders: Mapping[str, str]
+    warehouses: tuple[Warehouse, ...]
+
+
+class Identities(Protocol):
+    def read(self, namespace: str, *, fresh: bool) -> Ledger: ...
+
+    def write(self, before: Ledger, holders: Mapping[str, str]) -> None:
+        """Raises ClusterError, and changes nothing, if the ledger has changed meanwhile."""
+        ...
+
+    def account_of_replicas(self, warehouse: Warehouse) -> str:
+        """Returns the account of the replicas of a warehouse of this name, if any exist."""
+        ...
+
+
 class Cluster(Protocol):
+    @property
+    def identities(self) -> Identities: ...
+
     @property
     def failed_starts(self) -> FailedStarts: ...
 

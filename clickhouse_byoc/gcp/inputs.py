@@ -73,6 +73,7 @@ class StorageArgsDict(TypedDict, total=False):
     backup_nearline_days: int | None
     backup_coldline_days: int | None
     backup_lock_days: int | None
+    spare_identities: int
     warehouse_buckets: Sequence[str]
 
 

@@ -147,6 +147,7 @@ class Reason(StrEnum):
     MEMBER_GONE = "MemberGone"
     WAREHOUSE_NOT_READY = "WarehouseNotReady"
     NO_TDE_KEY = "NoTdeKey"
+    NO_IDENTITY = "NoFreeIdentity"
     NO_ENGINE = "NoEngine"
     VERSION_TOO_OLD = "VersionTooOld"
     DATA_KEYS_DIFFER = "DataKeysDiffer"

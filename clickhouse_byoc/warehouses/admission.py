@@ -61,7 +61,7 @@ def admit(
             Refusal.NO_WAREHOUSE,
             f"warehouse {service.warehouse!r} does not exist: create it, or correct spec.warehouse",
         )
-    has_bucket = bool(warehouse.data_bucket or deployment.data_bucket)
+    has_bucket = bool(deployment.data_bucket_of(warehouse))
     if warehouse.disk is Disk.OBJECT_STORAGE and not has_bucket:
         return refuse(
             Refusal.NO_DATA_BUCKET,

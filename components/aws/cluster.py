@@ -70,6 +70,8 @@ class ClusterArgs:
     """Roles of the access layer, by suffix."""
     role_features: frozenset[RoleFeature]
     pools: tuple[NodePool, ...]
+    server_accounts: tuple[str, ...] = ()
+    """The pool of identities for warehouses."""
     sizing: Sizing = Sizing.CONFIGURED
     admin_role_arns: tuple[str, ...] = ()
     operator_role_arns: tuple[str, ...] = ()
@@ -219,6 +221,7 @@ class Cluster(pulumi.ComponentResource):
                 cluster_name=self.cluster_name,
                 features=args.role_features,
                 role_arns=args.role_arns,
+                pool=args.server_accounts,
             ),
             self._child,
         )

@@ -1,4 +1,4 @@
-"""Kubernetes accounts of warehouses that have a role of their own."""
+"""Kubernetes accounts of warehouses that have folders of their own."""
 
 from dataclasses import dataclass
 from typing import Any
@@ -8,6 +8,7 @@ import pulumi_kubernetes as k8s
 
 from clickhouse_byoc.components.kubernetes.deployment import Deployment
 from clickhouse_byoc.components.kubernetes.labels import metadata
+from clickhouse_byoc.components.kubernetes.server_accounts import create_server_account
 from clickhouse_byoc.contract.names import GROUP, NAMESPACE
 from clickhouse_byoc.contract.separation import SEPARATE_ACCOUNT, separate_account
 
@@ -18,6 +19,8 @@ GUARD = "byoc-warehouses-keep-their-folders"
 class ServerAccountsArgs:
     deployment: Deployment
     warehouses: tuple[str, ...]
+    """The warehouses that have a role of their own."""
+    pool: tuple[str, ...] = ()
     after: tuple[pulumi.Resource, ...] = ()
     """Resources that must exist first: `Platform.foundation` and the pod identities."""
 
@@ -30,6 +33,15 @@ class ServerAccounts(pulumi.ComponentResource):
     ) -> None:
         super().__init__("byoc:aws:ServerAccounts", name, None, opts)
         child = pulumi.ResourceOptions(parent=self, depends_on=list(args.after))
+        for account in args.pool:
+            create_server_account(name, args.deployment, account, {}, child)
+        if args.warehouses:
+            self._create_listed(name, args, child)
+        self.register_outputs({})
+
+    def _create_listed(
+        self, name: str, args: ServerAccountsArgs, child: pulumi.ResourceOptions
+    ) -> None:
         for warehouse in args.warehouses:
             account = separate_account(warehouse)
             k8s.core.v1.ServiceAccount(
@@ -48,7 +60,6 @@ class ServerAccounts(pulumi.ComponentResource):
             spec={"policy_name": GUARD, "validation_actions": ["Deny"]},
             opts=pulumi.ResourceOptions(parent=self, depends_on=[policy]),
         )
-        self.register_outputs({})
 
 
 def guard_spec(warehouses: tuple[str, ...]) -> dict[str, Any]:

@@ -8,11 +8,14 @@ import pulumi_kubernetes as k8s
 from clickhouse_byoc.components.kubernetes.deployment import Deployment
 from clickhouse_byoc.components.kubernetes.labels import metadata
 from clickhouse_byoc.components.kubernetes.names import Namespace
+from clickhouse_byoc.contract.separation import is_from_pool
 from clickhouse_byoc.permissions.names import KubernetesAccount
 
 
 def server_account(warehouse: str) -> KubernetesAccount:
-    return KubernetesAccount(namespace=Namespace.CLICKHOUSE.value, name=f"warehouse-{warehouse}")
+    """An account of the pool stands in for the warehouse that it will be given to."""
+    name = warehouse if is_from_pool(warehouse) else f"warehouse-{warehouse}"
+    return KubernetesAccount(namespace=Namespace.CLICKHOUSE.value, name=name)
 
 
 def create_server_account(
@@ -30,5 +33,6 @@ def create_server_account(
             deployment, account.name, "server", namespace=account.namespace, annotations=annotations
         ),
         automount_service_account_token=False,
+        image_pull_secrets=deployment.pull_secrets,
         opts=opts,
     )

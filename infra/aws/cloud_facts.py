@@ -46,6 +46,10 @@ def cloud_facts(config: AwsStackConfig, layers: Layers) -> CloudFacts:
             data=buckets[BucketPurpose.DATA],
             backup=buckets[BucketPurpose.BACKUP],
             monitoring=buckets[BucketPurpose.MONITORING],
+            identities=tuple(
+                (each, buckets[BucketPurpose.DATA], buckets[BucketPurpose.BACKUP])
+                for each in layers.pool
+            ),
             deleted_objects_days=config.retention.noncurrent_days
             if config.storage.versioning
             else 0,

@@ -32,6 +32,7 @@ from clickhouse_byoc.infra.config.aws.node_pools import (
 )
 from clickhouse_byoc.infra.config.node_autoscaler import NodeAutoscaler
 from clickhouse_byoc.infra.config.stack import AwsStackConfig
+from clickhouse_byoc.infra.identity_pool import find_pool
 from clickhouse_byoc.infra.nesting import nested_name
 from clickhouse_byoc.infra.operation import is_destroy
 
@@ -57,6 +58,7 @@ class Layers(NamedTuple):
     network: Network | OwnNetwork
     storage: Storage
     cluster: Cluster
+    pool: tuple[str, ...]
 
 
 def create_layers(config: AwsStackConfig, opts: pulumi.ResourceOptions) -> Layers:
@@ -66,7 +68,7 @@ def create_layers(config: AwsStackConfig, opts: pulumi.ResourceOptions) -> Layer
     network = create_network(config, flow_logs, opts)
     storage = create_storage(config, access, encryption, network, opts)
     cluster = create_cluster(config, access, encryption, network, opts)
-    return Layers(access, encryption, network, storage, cluster)
+    return Layers(access, encryption, network, storage, cluster, find_pool(config, opts))
 
 
 def create_access(config: AwsStackConfig, opts: pulumi.ResourceOptions) -> Access:
@@ -172,6 +174,7 @@ def create_cluster(
             tags=scope.tags(config),
             version=cluster.version.value,
             keeps_version=not cluster.names_version,
+            server_accounts=find_pool(config, opts),
             node_image=cluster.node_image,
             support=support_to_request(cluster.version.value, today()),
             subnet_ids=network.private_subnet_ids,

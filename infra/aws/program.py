@@ -51,13 +51,13 @@ def deploy(
     before: list[pulumi.Resource] = [platform]
     separate = config.storage.warehouse_buckets
     places = {name: {"serviceAccount": separate_account(name)} for name in separate}
+    # Pods that start before their association exists never get credentials.
+    after = (*platform.foundation, layers.cluster)
+    args = ServerAccountsArgs(
+        deployment=deployment(config, facts), warehouses=separate, pool=layers.pool, after=after
+    )
+    before.append(ServerAccounts(nested_name("servers", inside), args, inside))
     if separate:
-        # Pods that start before their association exists never get credentials.
-        after = (*platform.foundation, layers.cluster)
-        args = ServerAccountsArgs(
-            deployment=deployment(config, facts), warehouses=separate, after=after
-        )
-        before.append(ServerAccounts(nested_name("servers", inside), args, inside))
         outputs["warehouses"] = places
     seeds = pulumi.ResourceOptions(parent=parent, provider=kubernetes)
     create_warehouses(all_warehouses(config), before, seeds, places)

@@ -12,6 +12,7 @@ from clickhouse_byoc.components.kubernetes.deployment import Addresses
 from clickhouse_byoc.components.kubernetes.monitoring.args import TelemetryArgs
 from clickhouse_byoc.components.kubernetes.names import ServiceAccount
 from clickhouse_byoc.components.kubernetes.platform import Buckets
+from clickhouse_byoc.contract.separation import is_from_pool
 from clickhouse_byoc.infra.azure.connections import ranges
 from clickhouse_byoc.infra.azure.layers import Layers
 from clickhouse_byoc.infra.cloud_facts import CloudFacts, PrivateService
@@ -51,6 +52,11 @@ def cloud_facts(
             monitoring=metrics.name,
             deleted_objects_days=config.storage.soft_delete_days,
             backup_expiry_days=config.retention.backup_days,
+            identities=tuple(
+                (name, each[BucketPurpose.DATA].name, each[BucketPurpose.BACKUP].name)
+                for name, each in layers.storage.warehouse_buckets.items()
+                if is_from_pool(name)
+            ),
             warehouse_backups=tuple(
                 each[BucketPurpose.BACKUP].name
                 for each in layers.storage.warehouse_buckets.values()

@@ -6,6 +6,7 @@ from typing import Any
 
 from clickhouse_byoc.components.aws.eks_releases import minor
 from clickhouse_byoc.components.azure.network import LINK
+from clickhouse_byoc.contract.separation import is_from_pool
 from clickhouse_byoc.infra.azure.pending import GROUP_TYPE, KEY_TYPE
 from clickhouse_byoc.infra.azure.scope import scope
 from clickhouse_byoc.infra.config.azure.node_pools import agent_pools
@@ -251,7 +252,7 @@ def version(cluster: Values, wanted: AzureStackConfig) -> Iterator[Problem]:
 def warehouse_containers(held: Sequence[Resource], wanted: AzureStackConfig) -> Iterator[Holder]:
     for container in of_type(held, CONTAINER):
         _, purpose, *warehouse = name_of(container).split("-", 2)
-        if warehouse:
+        if warehouse and not is_from_pool(warehouse[0]):
             yield Holder(
                 entry=f"bucket/{scope(wanted).bucket_name(BucketPurpose(purpose), warehouse[0])}",
                 field="storage.warehouseBuckets",

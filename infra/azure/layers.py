@@ -23,6 +23,7 @@ from clickhouse_byoc.components.azure.identities import (
 from clickhouse_byoc.components.azure.network import NODES, Subnets
 from clickhouse_byoc.components.azure.node_pool import NodePool
 from clickhouse_byoc.components.azure.storage import Bucket, Storage, StorageArgs
+from clickhouse_byoc.components.errors import ConfigError
 from clickhouse_byoc.components.kubernetes.names import Pool
 from clickhouse_byoc.components.kubernetes.server_accounts import server_account
 from clickhouse_byoc.components.recorded import outputs_of, read_records
@@ -37,8 +38,10 @@ from clickhouse_byoc.infra.config.azure.cluster import ClusterConfig
 from clickhouse_byoc.infra.config.azure.network import Egress
 from clickhouse_byoc.infra.config.azure.node_pools import AgentPool, agent_pools
 from clickhouse_byoc.infra.config.azure.stack import AzureStackConfig
+from clickhouse_byoc.infra.config.azure.storage import MAX_FEDERATED_CREDENTIALS
 from clickhouse_byoc.infra.config.azure.vm_sizes import MAX_PODS
 from clickhouse_byoc.infra.config.removal import Removal
+from clickhouse_byoc.infra.identity_pool import find_pool
 from clickhouse_byoc.infra.nesting import nested_name
 from clickhouse_byoc.infra.operation import is_destroy
 from clickhouse_byoc.permissions.azure.deployment import (
@@ -73,8 +76,11 @@ def create_layers(
 ) -> Layers:
     group, admins = create_group(config, opts), find_admins(config, providers)
     protect = opts.protect is not False and not is_destroy()
+    separate = find_separate(config, opts)
     wanted = IdentitiesArgs(
-        group=group, definitions=tuple(definitions(config)), is_operated=config.access.is_operated
+        group=group,
+        definitions=tuple(definitions(config, separate)),
+        is_operated=config.access.is_operated,
     )
     identities = Identities(nested_name("identities", opts), wanted, opts).by_suffix
     subnets = create_network(config, group, opts)
@@ -89,7 +95,9 @@ def create_layers(
         opts,
     )
     storage = Storage(
-        nested_name("storage", opts), storage_args(config, group, subnets, encryption), opts
+        nested_name("storage", opts),
+        replace(storage_args(config, group, subnets, encryption), warehouses=separate),
+        opts,
     )
     cluster = Cluster(
         nested_name("cluster", opts),
@@ -163,8 +171,24 @@ def warehouse_suffix(warehouse: str) -> str:
     return f"{SERVER}-{warehouse}"
 
 
-def definitions(config: AzureStackConfig) -> Iterator[DeploymentIdentity]:
-    accounts = {name: server_account(name) for name in config.storage.warehouse_buckets}
+def find_separate(config: AzureStackConfig, opts: pulumi.ResourceOptions) -> tuple[str, ...]:
+    """Returns the listed warehouses and the accounts of the pool, as far as the identity for data
+    keys can trust them besides the shared account."""
+    listed, most = config.storage.warehouse_buckets, MAX_FEDERATED_CREDENTIALS - 1
+    names = (
+        *listed,
+        *find_pool(config, opts, most - len(listed) if config.encryption.tde else None),
+    )
+    if config.encryption.tde and len(names) > most:
+        problem = f"allows at most {most} identities for warehouses, and there are {len(names)}"
+        raise ConfigError("encryption.tde", problem)
+    return names
+
+
+def definitions(
+    config: AzureStackConfig, separate: tuple[str, ...]
+) -> Iterator[DeploymentIdentity]:
+    accounts = {name: server_account(name) for name in separate}
     for each in needed_identities(scope.features(config)):
         is_opener = each.suffix == OPENER
         yield replace(each, used_by=(*each.used_by, *accounts.values())) if is_opener else each
@@ -232,7 +256,6 @@ def storage_args(
         backup_days=config.retention.backup_days,
         backup_cool_days=storage.backup_cool_days,
         metrics_days=config.retention.metrics_days,
-        warehouses=storage.warehouse_buckets,
     )
 
 

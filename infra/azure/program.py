@@ -55,13 +55,14 @@ def deploy(
     platform = create_cluster_layers(config, facts, auth_key, inside)
     before: list[pulumi.Resource] = [platform]
     places = {name: place(name, layers) for name in config.storage.warehouse_buckets}
-    if places:
+    if separate := layers.storage.warehouse_buckets:
         args = ServerAccountsArgs(
             deployment=deployment(config, facts),
-            client_ids={n: layers.identities[warehouse_suffix(n)].client_id for n in places},
+            client_ids={n: layers.identities[warehouse_suffix(n)].client_id for n in separate},
             after=platform.foundation,
         )
         before.append(ServerAccounts(nested_name("servers", inside), args, inside))
+    if places:
         outputs["warehouses"] = places
     seeds = pulumi.ResourceOptions(parent=parent, provider=kubernetes)
     create_warehouses(all_warehouses(config), before, seeds, places)

@@ -8,6 +8,7 @@ from clickhouse_byoc.components.kubernetes.cloud import KeyService
 from clickhouse_byoc.components.kubernetes.deployment import Addresses
 from clickhouse_byoc.components.kubernetes.monitoring.args import TelemetryArgs
 from clickhouse_byoc.components.kubernetes.platform import Buckets
+from clickhouse_byoc.contract.separation import is_from_pool
 from clickhouse_byoc.infra.cloud_facts import CloudFacts, PrivateService
 from clickhouse_byoc.infra.config.gcp.node_pools import disk_type, workload_room
 from clickhouse_byoc.infra.config.gcp.private_service_connect import private_dns_name
@@ -45,6 +46,15 @@ def cloud_facts(
             monitoring=buckets[BucketPurpose.MONITORING],
             deleted_objects_days=config.storage.soft_delete_days,
             backup_expiry_days=config.retention.backup_days,
+            identities=tuple(
+                (
+                    name,
+                    each.bucket_names[BucketPurpose.DATA],
+                    each.bucket_names[BucketPurpose.BACKUP],
+                )
+                for name, each in layers.warehouses.items()
+                if is_from_pool(name)
+            ),
             warehouse_backups=tuple(
                 each.bucket_names[BucketPurpose.BACKUP] for each in layers.warehouses.values()
             ),

@@ -30,6 +30,7 @@ from clickhouse_byoc.infra.config.gcp.node_pools import NodePoolConfig, disk_typ
 from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
 from clickhouse_byoc.infra.config.node_pools import Architecture, TaintEffect
 from clickhouse_byoc.infra.gcp import scope
+from clickhouse_byoc.infra.identity_pool import find_pool
 from clickhouse_byoc.infra.nesting import nested_name
 from clickhouse_byoc.infra.operation import is_destroy
 from clickhouse_byoc.permissions.gcp.deployment import (
@@ -37,6 +38,7 @@ from clickhouse_byoc.permissions.gcp.deployment import (
     CONTROLLER,
     OPENER,
     SERVER,
+    IdentityKind,
     created_accounts,
 )
 
@@ -61,7 +63,7 @@ class Layers(NamedTuple):
     cluster: Cluster
     grants: Grants
     warehouses: Mapping[str, WarehouseStorage]
-    """Storage of warehouses that have their own buckets."""
+    """Storage of warehouses that have their own buckets, and of the accounts of the pool."""
     data_keys: DataKeys | None
 
 
@@ -90,6 +92,8 @@ def create_layers(
         ),
         opts,
     )
+    # An onboarding stack creates no service accounts for warehouses.
+    kind = config.access.pod_identity if scope.makes_accounts(config) else IdentityKind.DIRECT
     warehouses = {
         name: WarehouseStorage(
             nested_name(f"warehouse-{name}", opts),
@@ -101,11 +105,11 @@ def create_layers(
                 collector=grants.members[COLLECTOR],
                 workload_pool=cluster.workload_pool,
                 project_number=number,
-                pod_identity=config.access.pod_identity,
+                pod_identity=kind,
             ),
             opts,
         )
-        for name in config.storage.warehouse_buckets
+        for name in (*config.storage.warehouse_buckets, *find_pool(config, opts))
     }
     data_keys = create_data_keys(config, emails, encryption, grants, warehouses, opts)
     return Layers(emails, encryption, network, storage, cluster, grants, warehouses, data_keys)

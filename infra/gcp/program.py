@@ -68,7 +68,7 @@ def deploy(
     facts = cloud_facts(config, layers, create_cert_manager(config, layers, inside))
     platform = create_cluster_layers(config, facts, auth_key, inside)
     servers = create_server_accounts(config, layers, facts, platform.foundation, inside)
-    places = {name: place(name, layers) for name in layers.warehouses}
+    places = {name: place(name, layers) for name in config.storage.warehouse_buckets}
     seeds = pulumi.ResourceOptions(parent=parent, provider=kubernetes)
     create_warehouses(all_warehouses(config), [platform, *servers], seeds, places)
     outputs = layer_outputs(config, layers) | {"endpoints": endpoint_outputs(platform)}

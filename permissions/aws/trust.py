@@ -68,8 +68,10 @@ def web_identity_trust(provider_arn: str, issuer: str, subjects: tuple[str, ...]
     )
 
 
-def pod_trust(scope: Scope, namespace: str, service_account: str) -> Document:
-    """Trusts EKS Pod Identity, for one service account in this cluster."""
+def pod_trust(scope: Scope, namespace: str, service_account: str, others: str = "") -> Document:
+    """Trusts EKS Pod Identity, for one service account in this cluster, and for those that match
+    the pattern `others`."""
+    key = "aws:RequestTag/kubernetes-service-account"
     return _trust(
         {"Service": "pods.eks.amazonaws.com"},
         ["sts:AssumeRole", "sts:TagSession"],
@@ -77,8 +79,9 @@ def pod_trust(scope: Scope, namespace: str, service_account: str) -> Document:
             "StringEquals": {
                 "aws:SourceAccount": scope.account,
                 "aws:RequestTag/kubernetes-namespace": namespace,
-                "aws:RequestTag/kubernetes-service-account": service_account,
+                **({} if others else {key: service_account}),
             },
+            **({"StringLike": {key: [service_account, others]}} if others else {}),
             "ArnEquals": {"aws:SourceArn": scope.cluster_arn},
         },
     )
@@ -94,9 +97,14 @@ def chained_trust(scope: Scope, *suffixes: str) -> Document:
     )
 
 
-def guarded_chained_trust(scope: Scope, suffix: str, external_id: str) -> Document:
-    """Trusts another role of this deployment, but only with the external ID."""
+def guarded_chained_trust(
+    scope: Scope, suffix: str, external_id: str, service_account: str = ""
+) -> Document:
+    """Trusts another role of this deployment, but only with the external ID, and only pods with the
+    service account if one is given."""
     role = {"ArnEquals": {"aws:PrincipalArn": scope.role_arn(suffix)}}
+    if service_account:
+        role["StringLike"] = {"aws:PrincipalTag/kubernetes-service-account": service_account}
     return _guarded_trust(f"arn:{scope.partition}:iam::{scope.account}:root", role, external_id)
 
 

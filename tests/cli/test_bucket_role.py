@@ -57,7 +57,19 @@ def test_the_output_is_a_script_with_the_warehouses_own_external_id(
         "arn:aws:s3:::acme-events/it's 2026/*"
     ]
     assert uid in answer.err
-    assert "share one identity" in answer.err
+    assert "has the shared identity" in answer.err
+
+
+def test_only_the_warehouses_own_identity_may_assume_its_role(cluster: Cluster, byoc: Byoc) -> None:
+    Warehouses(cluster=cluster).create("apart", {"serviceAccount": "byoc-servers-2"})
+    try:
+        answer = byoc(*COMMAND, "apart", "acme-events")
+    finally:
+        cluster.delete(WAREHOUSE, "apart", NAMESPACE)
+    tag = {"aws:PrincipalTag/kubernetes-service-account": "byoc-servers-2"}
+    statements = json.loads(shlex.split(answer.out)[6])["Statement"]
+    assert [each["Condition"]["StringLike"] for each in statements] == [tag, tag]
+    assert "shared identity" not in answer.err
 
 
 def test_a_role_in_another_account_can_use_its_key(cluster: Cluster, byoc: Byoc) -> None:

@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 import pytest
+from boto3.s3.transfer import TransferConfig
 
 from clickhouse_byoc.clouds.cloud import Cloud
 from clickhouse_byoc.clouds.data_keys import DataKeyError
@@ -15,7 +16,7 @@ from clickhouse_byoc.clouds.key_opener import KeyUnavailableError
 from clickhouse_byoc.clouds.object_store import Span, StoreError
 from clickhouse_byoc.contract.backup_plan import Place
 from tests.clouds.clients import LAKE, PLACE, POND, cloud, now
-from tests.clouds.worlds import BUCKET, REGION, WORLDS, World
+from tests.clouds.worlds import BUCKET, DATA_BUCKET, REGION, WORLDS, World
 
 __all__ = ["cloud"]
 MISSING = Place(bucket="acme.another", prefix="lake/")
@@ -52,6 +53,34 @@ def test_a_file_is_written_and_folders_are_listed(world: World, cloud: Cloud) ->
     assert store.folders(place, {}, "c") == []
     with pytest.raises(StoreError, match="could not list"):
         store.folders(MISSING, {}, "")
+
+
+def test_a_backup_is_copied_to_another_bucket(
+    world: World, cloud: Cloud, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """The large file takes several requests."""
+    part = 5 << 20
+    in_parts = TransferConfig(multipart_threshold=part, multipart_chunksize=part)
+    monkeypatch.setattr("clickhouse_byoc.clouds.aws.backup_store.COPY_IN_PARTS", in_parts)
+    monkeypatch.setattr("clickhouse_byoc.clouds.azure.container.COPIED_BLOCK_BYTES", part)
+    store, target = cloud.backup_store(), Place(bucket=DATA_BUCKET, prefix="pond/restore/")
+    files = {"c-1/empty": b"", "c-1/large": b"0123456" * 800_000, "c-1/ä b%2F/?x#1": b"part"}
+    for path, content in (files | {"c-10/other": b"other"}).items():
+        store.put(PLACE, {}, path, content)
+    listed = list(store.list_files(PLACE, "c-1"))
+    assert listed == [(path, len(content)) for path, content in files.items()]
+    assert store.is_empty(target)
+    store.copy(PLACE, target, listed)
+    assert not store.is_empty(target)
+    assert store.read_all(target, {}, list(files)) == list(files.values())
+    assert store.erase(target, {}, "c-1")
+    can_servers_undelete = world.name != "aws"
+    assert store.is_empty(target) is not can_servers_undelete
+    with pytest.raises(StoreError, match="could not copy"):
+        store.copy(MISSING, target, listed)
+    with pytest.raises(StoreError, match="could not list"):
+        store.is_empty(MISSING)
+    assert all(store.erase(PLACE, {}, folder) for folder in ("c-1", "c-10"))
 
 
 def test_more_objects_than_one_request_deletes(world: World, cloud: Cloud) -> None:

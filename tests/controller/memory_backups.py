@@ -6,7 +6,7 @@ from zlib import crc32
 
 from prometheus_client import CollectorRegistry
 
-from clickhouse_byoc.clouds.object_store import StoreError
+from clickhouse_byoc.clouds.object_store import File, StoreError
 from clickhouse_byoc.contract.backup import Backup, TableFigures
 from clickhouse_byoc.contract.backup_plan import Place
 from clickhouse_byoc.contract.restore import Restore, RestoreStage
@@ -56,6 +56,23 @@ class MemoryStore:
         if self.denied:
             raise StoreError(f"could not read {path}: access denied")
         return [self.objects[f"{place.bucket}/{place.prefix}{path}"]]
+
+    def list_files(self, place: Place, folder: str) -> list[File]:
+        start = f"{place.bucket}/{place.prefix}"
+        return [
+            File(key.removeprefix(start), len(content))
+            for key, content in sorted(self.objects.items())
+            if key.startswith(f"{start}{folder}/")
+        ]
+
+    def copy(self, source: Place, target: Place, files: Sequence[File]) -> None:
+        for file in files:
+            self.put(target, {}, file.path, b"".join(self.read(source, {}, file.path)))
+
+    def is_empty(self, place: Place) -> bool:
+        if self.denied:
+            raise StoreError(f"could not list {place.bucket}: access denied")
+        return not any(key.startswith(f"{place.bucket}/{place.prefix}") for key in self.objects)
 
     def read_all(self, place: Place, keys: Mapping[str, str], paths: Sequence[str]) -> list[bytes]:
         return [b"".join(self.read(place, keys, path)) for path in paths]

@@ -19,6 +19,7 @@ from clickhouse_byoc.permissions.aws.deployment.roles import (
     trust_policy,
     warehouse_suffix,
 )
+from clickhouse_byoc.permissions.aws.deployment.storage import POD_ACCOUNT
 from clickhouse_byoc.permissions.aws.documents import MAX_MANAGED_POLICY_CHARS, document, size
 from clickhouse_byoc.permissions.aws.names import MAX_SUFFIX_LENGTH, Scope
 from clickhouse_byoc.permissions.aws.rows import Grant
@@ -32,6 +33,7 @@ IDS = list(BY_SUFFIX)
 ROWS = [row for role in DEPLOYMENT_ROLES for row in role.rows]
 POD_ROLES = [role for role in DEPLOYMENT_ROLES if isinstance(role.taken_on_by, ServiceAccount)]
 PODS = {"Service": "pods.eks.amazonaws.com"}
+SHARED = {POD_ACCOUNT: "clickhouse-server"}
 
 
 def pod_context(role: DeploymentRole) -> dict[str, str]:
@@ -117,7 +119,7 @@ KMS_KEY = "arn:aws:kms:us-east-1:111111111111:key/k"
 def test_a_role_reaches_its_own_things_and_no_others(
     suffix: str, action: str, resource: str, allowed: bool
 ) -> None:
-    assert allows(policy(suffix), action, resource) is allowed
+    assert allows(policy(suffix), action, resource, SHARED) is allowed
 
 
 @pytest.mark.parametrize(
@@ -131,9 +133,13 @@ def test_data_keys_are_made_for_the_own_deployment_alone(action: str) -> None:
 
 
 def test_listing_is_bound_to_the_prefix_of_warehouses() -> None:
-    assert allows(policy("CH-S3-Role"), "s3:ListBucket", f"{S3}data", {"s3:prefix": "ch-s3-main/"})
-    assert not allows(policy("CH-S3-Role"), "s3:ListBucket", f"{S3}data", {"s3:prefix": ""})
-    assert not allows(policy("CH-S3-Role"), "s3:ListBucket", f"{S3}data")
+    assert allows(
+        policy("CH-S3-Role"), "s3:ListBucket", f"{S3}data", SHARED | {"s3:prefix": "ch-s3-main/"}
+    )
+    assert not allows(
+        policy("CH-S3-Role"), "s3:ListBucket", f"{S3}data", SHARED | {"s3:prefix": ""}
+    )
+    assert not allows(policy("CH-S3-Role"), "s3:ListBucket", f"{S3}data", SHARED)
 
 
 def test_the_controller_records_backups_and_finds_them_again() -> None:
@@ -251,7 +257,7 @@ def test_roles_follow_what_the_deployment_has() -> None:
 @pytest.mark.parametrize("separate", [(), ("sales",)])
 def test_only_the_shared_role_is_denied_the_folders_of_separate_warehouses(separate) -> None:
     roles = deployed_roles(frozenset(RoleFeature), replace(SCOPE, separate_warehouses=separate))
-    assert [role.suffix for role in roles if role.denied] == [SERVER_ROLE] * len(separate)
+    assert [role.suffix for role in roles if role.denied] == [SERVER_ROLE]
 
 
 def test_the_servers_of_a_separate_warehouse_may_assume_what_the_shared_role_may() -> None:

@@ -27,7 +27,8 @@ from clickhouse_byoc.collector.sweep import fetch_rows
 from clickhouse_byoc.common.clouds import Cloud
 from clickhouse_byoc.contract.model import Warehouse
 from clickhouse_byoc.contract.names import COLLECT, FACTS, SYSTEM_NAMESPACE
-from clickhouse_byoc.contract.objects import warehouse_from
+from clickhouse_byoc.contract.objects import deployment_from, warehouse_from
+from clickhouse_byoc.contract.server_cloud import ServerCloud
 from clickhouse_byoc.contract.storage import Garbage, StorageReport, StorageStatus, recorded_storage
 from clickhouse_byoc.local import object_age
 from clickhouse_byoc.local.gcp.access.identity import OWNER
@@ -113,7 +114,7 @@ def earlier(moment: str) -> str:
 
 def bucket_name(stack: Checkout, warehouse: Warehouse) -> str:
     facts = stack.kube().get(ConfigMap, FACTS, namespace=SYSTEM_NAMESPACE).data or {}
-    return warehouse.data_bucket or facts["data_bucket"]
+    return deployment_from(facts, ServerCloud()).data_bucket_of(warehouse)
 
 
 def open_bucket(stack: Checkout, name: str) -> DataBucket:

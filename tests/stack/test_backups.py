@@ -6,6 +6,7 @@ A drill is the same on every cloud. tests/stack_gcp/test_storage.py runs one.
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from pathlib import Path
@@ -95,10 +96,11 @@ def restored(stack: Checkout, under_load: dict[str, Any]) -> Iterator[Client]:
         with refused(stack, under_load):
             stack.byoc(*asked, "--no-wait").ok()
             wait_for(
-                lambda: restoring(stack, RESTORED).get("reason") == "BackingOff",
+                lambda: "could not" in restoring(stack, RESTORED).get("message", ""),
                 within_s=WITHIN_S,
-                what="a refused restore that is tried again",
+                what="a refused copy that is tried again",
             )
+            assert restoring(stack, RESTORED)["copy"] == "Copying"
             service = stack.kube().get(SERVICES, RESTORED, namespace=NAMESPACE)
             assert service["status"]["phase"] == "Creating"
         wait_for(lambda: has_ended(stack, RESTORED), within_s=WITHIN_S, what="a restore")
@@ -233,7 +235,7 @@ def test_the_new_warehouse_shares_nothing_with_the_old_one(
         {row[0] for row in client.query(paths).result_rows} for client in (restored, ledger)
     )
     assert ours
-    assert all(prefix.startswith(f"ch-s3-{RESTORED}-") for prefix in ours)
+    assert all(re.match(rf"ch-s3-_byoc-servers-\d+_{RESTORED}-", prefix) for prefix in ours)
     assert not ours & theirs
     for identity in (
         f"SELECT uuid FROM system.tables WHERE database = 'default' AND name = '{TABLE}'",

@@ -6,13 +6,17 @@ from ipaddress import ip_address, ip_network
 
 import pytest
 
+from clickhouse_byoc.contract.names import NAMESPACE
+from clickhouse_byoc.contract.objects import warehouse_from
 from clickhouse_byoc.local.azure.environment import OWNER, SUBSCRIPTION
 from clickhouse_byoc.local.pki import INGRESS_DOMAIN
 from tests.local.azure.server import RunningAzure
 from tests.stack.azure_owner import open_container
 from tests.stack.checkout import Checkout
 from tests.stack.clients import resolved
+from tests.stack.operating import WAREHOUSES
 from tests.stack.seeded import require_seeded, scratch_lake
+from tests.stack.sweeps import bucket_name
 from tests.stack_azure import operator_group
 from tests.stack_complete.certificates import issued
 from tests.stack_complete.parts import enable_all, get_add_ons
@@ -68,8 +72,9 @@ def test_an_encrypted_warehouse_seeds_a_reader_and_stores_no_plain_text(stack: C
         lake.add_reader()
         require_seeded(stack, lake.reader)
         assert lake.run("SELECT text FROM notes", lake.reader) == word
-        bucket = open_container(stack, stack.outputs()["buckets"]["data"])
-        blobs = [bucket.read(each.key) or b"" for each in bucket.objects("ch-s3-secret")]
+        secret = warehouse_from(dict(stack.kube().get(WAREHOUSES, "secret", namespace=NAMESPACE)))
+        bucket = open_container(stack, bucket_name(stack, secret))
+        blobs = [bucket.read(each.key) or b"" for each in bucket.objects(secret.prefix)]
     assert any(each.startswith(b"ENC") for each in blobs)
     assert not any(word.encode() in each for each in blobs)
 

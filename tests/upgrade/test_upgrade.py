@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from dataclasses import replace
 from functools import partial
 from operator import attrgetter
@@ -119,6 +120,8 @@ def test_the_backup_of_before_is_restored(old: Deployed, upgraded: Upgraded) -> 
     assert answers(client) == ANSWERS
     if old.aged:
         aged_in(stack, RESTORED).check(old.aged)
+    warnings = json.loads(stack.byoc("status", "--json").ok().out)["identityWarnings"]
+    assert any(RESTORED in each for each in warnings) is (stack.cloud is Cloud.KUBERNETES)
     assert clickhouse_images(stack) == old.clickhouse
 
 

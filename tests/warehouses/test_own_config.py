@@ -159,7 +159,7 @@ def test_files_are_only_in_the_secret_of_the_replica_and_never_merged() -> None:
 
 def test_restores_and_drills_get_the_configuration_that_their_tables_need() -> None:
     for spec_like in (restored_warehouse_spec, drill_warehouse_spec):
-        assert spec_like({"serverConfig": WITH_SECRET})["serverConfig"] == WITH_SECRET
+        assert spec_like({"serverConfig": WITH_SECRET}, {})["serverConfig"] == WITH_SECRET
 
 
 LOGGED = """\

@@ -102,6 +102,7 @@ def document(state: DeploymentState, cluster: ClusterState | None) -> dict[str, 
         "warehouses": cluster.warehouses if cluster else None,
         "services": cluster.services if cluster else None,
         "limits": cluster.limits if cluster else None,
+        "identityWarnings": cluster.identities if cluster else None,
     }
 
 
@@ -142,10 +143,12 @@ def print_cluster(cluster: ClusterState) -> None:
     print_section("Warehouses", cluster.warehouses, print_warehouses)
     print_section("Services", cluster.services, print_services)
     print_problems(cluster)
-    if cluster.limits:
-        heading("Limits of this cluster")
-    for limit in cluster.limits or ():
-        print_line(limit)
+    notes = {"Identities": cluster.identities, "Limits of this cluster": cluster.limits}
+    for title, lines in notes.items():
+        if lines:
+            heading(title)
+        for line in lines or ():
+            print_line(line)
     advice = [(each.name, line) for each in cluster.warehouses or () for line in each.advice]
     if advice:
         heading("Recommended")

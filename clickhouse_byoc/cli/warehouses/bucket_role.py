@@ -38,6 +38,8 @@ def bucket_role(
 ) -> None:
     """Print the commands that create an IAM role for your S3 buckets. Changes nothing."""
     from clickhouse_byoc.cli.connection import warehouses_of
+    from clickhouse_byoc.contract.objects import requested_warehouse
+    from clickhouse_byoc.contract.separation import is_from_pool
     from clickhouse_byoc.operations.warehouses.bucket_role import describe_bucket_role
     from clickhouse_byoc.operations.warehouses.role_request import Folder, RoleRequest
 
@@ -48,14 +50,16 @@ def bucket_role(
         account=account,
         name=role_name,
     )
-    role = describe_bucket_role(warehouses_of(stack, namespace), name, request)
+    warehouses = warehouses_of(stack, namespace)
+    role = describe_bucket_role(warehouses, name, request)
     if as_json:
         print_json(role)
         return
     print_line("\n".join(role.commands))
     say(f"Run these commands in the account of {role.arn}. Then try the role in {name}:")
     say(f"  {role.query}")
-    say(
-        "All warehouses of the deployment share one identity. SQL on any of them can assume the"
-        " role if it has this external ID."
-    )
+    if not is_from_pool(requested_warehouse(warehouses.document(name)).service_account):
+        say(
+            f"Warehouse {name} has the shared identity. SQL on any warehouse can assume the role if"
+            " it has this external ID."
+        )

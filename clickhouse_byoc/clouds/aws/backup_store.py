@@ -7,9 +7,16 @@ from contextlib import contextmanager
 from typing import Any
 
 import boto3
+from boto3.s3.transfer import TransferConfig
 from botocore.exceptions import BotoCoreError, ClientError
 
-from clickhouse_byoc.clouds.object_store import Span, StoreError, read_in_parallel
+from clickhouse_byoc.clouds.object_store import (
+    File,
+    Span,
+    StoreError,
+    copy_in_parallel,
+    read_in_parallel,
+)
 from clickhouse_byoc.contract.backup_plan import Place
 from clickhouse_byoc.warehouses.backups.external_id import EXTERNAL_ID
 from clickhouse_byoc.warehouses.backups.storage import KEY, KEY_ID
@@ -17,6 +24,8 @@ from clickhouse_byoc.warehouses.backups.storage import KEY, KEY_ID
 PAGES_AT_ONCE = 10
 """Pages of 1,000 objects that one pass deletes, so that other objects are not delayed."""
 CHUNK_BYTES = 1 << 20
+COPY_IN_PARTS = TransferConfig(multipart_threshold=256 << 20, multipart_chunksize=256 << 20)
+"""One request copies at most 5 GB."""
 MISSING = ("404", "NoSuchKey", "NotFound")
 PASSING = ("SlowDown", "InternalError", "ServiceUnavailable")
 THROTTLED_PAUSES_S = (0.5, 1, 2, 4, 8)
@@ -112,6 +121,31 @@ class S3Store:
                 position = {"ContinuationToken": page["NextContinuationToken"]}
         self.positions[place.bucket, prefix] = position
         return False
+
+    def list_files(self, place: Place, folder: str) -> Iterator[File]:
+        prefix = f"{place.prefix}{folder}/" if folder else place.prefix
+        with translate_errors(f"list s3://{place.bucket}/{prefix}"):
+            listing = self.client_of(place, {}).get_paginator("list_objects_v2")
+            for page in listing.paginate(Bucket=place.bucket, Prefix=prefix):
+                for each in page.get("Contents") or ():
+                    yield File(each["Key"].removeprefix(place.prefix), each["Size"])
+
+    def copy(self, source: Place, target: Place, files: Sequence[File]) -> None:
+        def copy(file: File) -> None:
+            original = {"Bucket": source.bucket, "Key": source.prefix + file.path}
+            wanted = {"Bucket": target.bucket, "Key": target.prefix + file.path}
+            if file.size < COPY_IN_PARTS.multipart_threshold:
+                client.copy_object(CopySource=original, **wanted)
+            else:
+                client.copy(CopySource=original, **wanted, Config=COPY_IN_PARTS)
+
+        with translate_errors(f"copy from s3://{source.bucket}/{source.prefix}"):
+            client = self.client_of(target, {})
+            copy_in_parallel(copy, files)
+
+    def is_empty(self, place: Place) -> bool:
+        """Servers may neither read nor restore earlier versions."""
+        return next(self.list_files(place, ""), None) is None
 
 
 def delete(client: Any, bucket: str, found: list[dict[str, str]]) -> None:

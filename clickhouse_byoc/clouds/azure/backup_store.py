@@ -1,12 +1,19 @@
 """Access backup containers with the controller's identity."""
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import AbstractContextManager
 from dataclasses import dataclass, field
+from urllib.parse import quote
 
 from clickhouse_byoc.clouds.azure.container import Container
 from clickhouse_byoc.clouds.azure.rest import Api, translate_errors
-from clickhouse_byoc.clouds.object_store import Span, StoreError, read_in_parallel
+from clickhouse_byoc.clouds.object_store import (
+    File,
+    Span,
+    StoreError,
+    copy_in_parallel,
+    read_in_parallel,
+)
 from clickhouse_byoc.contract.backup_plan import Place
 
 SCHEME = "az"
@@ -72,6 +79,24 @@ class BlobStore:
                     return True
         self.markers[place.bucket, prefix] = marker
         return False
+
+    def list_files(self, place: Place, folder: str) -> Iterator[File]:
+        with store_errors("list", place.bucket, place.prefix + folder):
+            for each in Container(place.bucket, self.api).listing(f"{place.prefix}{folder}/"):
+                yield File(each.key.removeprefix(place.prefix), each.size_bytes)
+
+    def copy(self, source: Place, target: Place, files: Sequence[File]) -> None:
+        def copy(file: File) -> None:
+            url = f"{Container(source.bucket, self.api).url}/{quote(source.prefix + file.path)}"
+            Container(target.bucket, self.api).copy(target.prefix + file.path, url, file.size)
+
+        with store_errors("copy from", source.bucket, source.prefix):
+            copy_in_parallel(copy, files)
+
+    def is_empty(self, place: Place) -> bool:
+        listing = Container(place.bucket, self.api).listing
+        with store_errors("list", place.bucket, place.prefix):
+            return not any(any(listing(place.prefix, deleted=each)) for each in (False, True))
 
 
 def store_errors(verb: str, bucket: str, key: str = "") -> AbstractContextManager[None]:

@@ -4,7 +4,7 @@ import base64
 import re
 import time
 import uuid
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from email.utils import formatdate, parsedate_to_datetime
 from typing import Any, BinaryIO
@@ -22,6 +22,7 @@ MAX_BATCH, MAX_PAGE = 256, 5000
 """Limits of Blob Storage."""
 BLOCK_BYTES = 8 << 20
 """A blob has at most 50,000 blocks, so 390 GiB."""
+COPIED_BLOCK_BYTES = 64 << 20
 BATCH_ANSWER = re.compile(r"Content-ID: (\d+)\s+HTTP/1\.1 (\d+ [^\r\n]*)", re.IGNORECASE)
 GONE = "BlobNotFound"
 
@@ -63,11 +64,27 @@ class Container:
         return self.call("PUT", key, headers={"x-ms-blob-type": "BlockBlob"}, content=content)
 
     def upload(self, key: str, source: BinaryIO) -> None:
+        contents = iter(lambda: source.read(BLOCK_BYTES), b"")
+        self.write_blocks(key, ({"content": each} for each in contents))
+
+    def copy(self, key: str, url: str, size: int) -> None:
+        """Azure reads each block from the blob at the URL, which may be in another account."""
+        ranges = (
+            {
+                "x-ms-copy-source": url,
+                "x-ms-copy-source-authorization": self.api.authorization(),
+                "x-ms-source-range": f"bytes={first}-{min(first + COPIED_BLOCK_BYTES, size) - 1}",
+            }
+            for first in range(0, size, COPIED_BLOCK_BYTES)
+        )
+        self.write_blocks(key, ({"headers": each} for each in ranges))
+
+    def write_blocks(self, key: str, requests: Iterable[dict[str, Any]]) -> None:
         """Blocks are invisible until their list is written."""
         blocks = ""
-        while content := source.read(BLOCK_BYTES):
+        for request in requests:
             block = base64.b64encode(uuid.uuid4().bytes).decode()
-            self.call("PUT", key, params={"comp": "block", "blockid": block}, content=content)
+            self.call("PUT", key, params={"comp": "block", "blockid": block}, **request)
             blocks += f"<Latest>{block}</Latest>"
         if blocks:
             listed = f"<BlockList>{blocks}</BlockList>"

@@ -2,16 +2,24 @@
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
+from functools import partial
 
 from google.api_core.exceptions import NotFound
 from google.cloud.storage import Bucket, Client
 
 from clickhouse_byoc.clouds.gcp.storage import FAILURES, RETRIES, TIMEOUT_S, NewClient
-from clickhouse_byoc.clouds.object_store import Span, StoreError, read_in_parallel
+from clickhouse_byoc.clouds.object_store import (
+    File,
+    Span,
+    StoreError,
+    copy_in_parallel,
+    read_in_parallel,
+)
 from clickhouse_byoc.contract.backup_plan import Place
 
 BATCHES_AT_ONCE = 20
 """Requests with which one pass deletes objects, so that other objects are not delayed."""
+COPY_TIMEOUT_S = (5, 120)
 BATCH = 100
 """Most deletions in one request."""
 
@@ -84,6 +92,36 @@ class GcsStore:
                 if not delete_some(bucket, prefix):
                     return True
         return False
+
+    def list_files(self, place: Place, folder: str) -> Iterator[File]:
+        prefix = f"{place.prefix}{folder}/"
+        with translate_errors(f"list gs://{place.bucket}/{prefix}"), self.bucket(place) as bucket:
+            for each in bucket.list_blobs(prefix=prefix, timeout=TIMEOUT_S, retry=RETRIES):
+                yield File(each.name.removeprefix(place.prefix), each.size)
+
+    def copy(self, source: Place, target: Place, files: Sequence[File]) -> None:
+        """A large object takes several requests, each of which continues the one before."""
+
+        def copy(file: File) -> None:
+            original = bucket.client.bucket(source.bucket).blob(source.prefix + file.path)
+            wanted, token = bucket.blob(target.prefix + file.path), None
+            while token := wanted.rewrite(original, token, timeout=COPY_TIMEOUT_S, retry=RETRIES)[
+                0
+            ]:
+                pass
+
+        doing = f"copy from gs://{source.bucket}/{source.prefix}"
+        with translate_errors(doing), self.bucket(target) as bucket:
+            copy_in_parallel(copy, files)
+
+    def is_empty(self, place: Place) -> bool:
+        """Google refuses to list soft-deleted objects of a bucket that keeps none."""
+        with translate_errors(f"list gs://{place.bucket}"), self.bucket(place) as bucket:
+            bucket.reload(timeout=TIMEOUT_S, retry=RETRIES)
+            keeps_deleted = bucket.soft_delete_policy.retention_duration_seconds
+            listing = partial(bucket.list_blobs, 1, prefix=place.prefix, timeout=TIMEOUT_S)
+            kinds = ("versions", "soft_deleted") if keeps_deleted else ("versions",)
+            return not any(list(listing(**{kind: True}, retry=RETRIES)) for kind in kinds)
 
     @contextmanager
     def bucket(self, place: Place) -> Iterator[Bucket]:

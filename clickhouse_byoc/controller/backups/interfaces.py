@@ -11,6 +11,7 @@ from clickhouse_byoc.contract.backup import Backup, TableFigures
 from clickhouse_byoc.contract.backup_plan import Place
 from clickhouse_byoc.contract.model import Service, Warehouse
 from clickhouse_byoc.contract.restore import Restore
+from clickhouse_byoc.controller.backups.copies import BackupCopy
 from clickhouse_byoc.controller.backups.metrics import BackupMetrics
 from clickhouse_byoc.controller.cluster import Key, Login, Peer
 from clickhouse_byoc.sql.definition import Definition
@@ -200,6 +201,8 @@ class BackupTools:
     """When the bucket was last asked for each backup, by warehouse and UID."""
     folders_to_erase: dict[str, list[str]] = field(default_factory=dict)
     """By the UID of a warehouse. Listing an erased folder again can take many passes."""
+    copies: dict[str, BackupCopy] = field(default_factory=dict)
+    """By the UID of the warehouse that restores them."""
 
 
 def keys_of(tools: BackupTools, namespace: str, place: Place) -> Mapping[str, str]:

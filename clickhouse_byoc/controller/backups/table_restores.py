@@ -122,8 +122,8 @@ class TableRestores:
         chosen = choose(RestoreFrom(backup=name), backups)
         if chosen.place is None:
             raise RefusedError(chosen.message)
-        readable = {place.disk for place in places(self.cluster.deployment(), warehouse)}
-        if chosen.place.disk not in readable:
+        readable = {(p.bucket, p.prefix) for p in places(self.cluster.deployment(), warehouse)}
+        if (chosen.place.bucket, chosen.place.prefix) not in readable:
             raise RefusedError(
                 f"the servers cannot read backup {name}, so restore it into a new warehouse"
             )

@@ -26,6 +26,7 @@ from clickhouse_byoc.controller.kubernetes.credentials import KubeCredentials
 from clickhouse_byoc.controller.kubernetes.earlier_replicas import record_requests
 from clickhouse_byoc.controller.kubernetes.events import event_document
 from clickhouse_byoc.controller.kubernetes.failed_starts import KubeFailedStarts
+from clickhouse_byoc.controller.kubernetes.identities import KubeIdentities
 from clickhouse_byoc.controller.kubernetes.indexes import of_warehouse, with_activator_port
 from clickhouse_byoc.controller.kubernetes.keeper_documents import is_rolling, members_from
 from clickhouse_byoc.controller.kubernetes.operator_login import operator_login
@@ -82,6 +83,7 @@ class KubernetesCluster(KubeReplicas):
         self.own_configs = KubeOwnConfigs(kube, self.passwords)
         self.failed_starts = KubeFailedStarts(kube=kube, own_configs=self.own_configs)
         self.warehouse_objects = WarehouseObjects(kube)
+        self.identities = KubeIdentities(kube)
         self.seeds = KubeSeeds(kube, clock)
         self.volumes = KubeReplicaVolumes(kube=kube, clock=clock)
         self.settings = ReplicaSettings(kube=kube, clock=clock)

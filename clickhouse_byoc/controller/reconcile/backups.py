@@ -9,6 +9,7 @@ from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.contract.backup import MAX_MISSING_ENTRIES, Backup, BackupReason
 from clickhouse_byoc.contract.backup_plan import DAY
 from clickhouse_byoc.contract.model import Warehouse
+from clickhouse_byoc.contract.restore import CopyState
 from clickhouse_byoc.contract.schemas.records import write
 from clickhouse_byoc.contract.timestamps import format_timestamp
 from clickhouse_byoc.controller.backups.files import BackupFiles
@@ -29,6 +30,7 @@ from clickhouse_byoc.controller.reconcile.backup_records import (
 )
 from clickhouse_byoc.controller.reconcile.backup_survey import BackupSurvey
 from clickhouse_byoc.controller.reconcile.restore import reconcile_restore
+from clickhouse_byoc.controller.reconcile.restore_copy import copy_backup, erase_used_copy
 from clickhouse_byoc.controller.reconcile.service import NOW, World
 from clickhouse_byoc.warehouses.backups.chain import bases
 from clickhouse_byoc.warehouses.backups.decision import (
@@ -39,8 +41,10 @@ from clickhouse_byoc.warehouses.backups.decision import (
     is_covered,
     running_backup,
 )
+from clickhouse_byoc.warehouses.backups.restore import POLL
 from clickhouse_byoc.warehouses.backups.summary import WARNING_REASONS, summary
 from clickhouse_byoc.warehouses.backups.trimming import trimmed_backups
+from clickhouse_byoc.warehouses.identities import awaits_identity
 from clickhouse_byoc.warehouses.lifecycle.status import would_change
 from clickhouse_byoc.warehouses.loss.consequences import missing_from_backups
 
@@ -63,7 +67,9 @@ def reconcile_backups(key: Key, world: World) -> timedelta | None:
         tools.checked_at.pop(key, None)
         return None
     if found is not None and is_restoring(found[0]):
-        return reconcile_restore(found[0], world)
+        return advance_restore(found[0], world)
+    if found is not None and erase_used_copy(found[0], world):
+        return NOW
     if found is not None and is_activation_requested(found[0]):
         reconcile_activation(found[0], world)
         return NOW
@@ -86,6 +92,15 @@ def reconcile_backups(key: Key, world: World) -> timedelta | None:
     if step.acts and step.action not in DELAYED_RECHECK_ACTIONS:
         return NOW
     return step.look_again
+
+
+def advance_restore(warehouse: Warehouse, world: World) -> timedelta:
+    """The identity decides whether the servers can read the backup where it is."""
+    if awaits_identity(world.cluster.deployment(), warehouse):
+        return POLL
+    if warehouse.restore and warehouse.restore.copy is CopyState.COPYING:
+        return copy_backup(warehouse, warehouse.restore, world)
+    return reconcile_restore(warehouse, world)
 
 
 def is_restoring(warehouse: Warehouse) -> bool:

@@ -4,12 +4,12 @@ from datetime import timedelta
 
 from clickhouse_byoc.clouds.object_store import StoreError
 from clickhouse_byoc.collector.layout import OWN, REPLICAS, SHARED
-from clickhouse_byoc.contract.backup_plan import Place
 from clickhouse_byoc.contract.model import Deployment, Warehouse
 from clickhouse_byoc.contract.timestamps import format_timestamp
 from clickhouse_byoc.contract.verification import DATA_LEFT
 from clickhouse_byoc.contract.warehouse_spec import Retention
 from clickhouse_byoc.controller.reconcile.service import World
+from clickhouse_byoc.warehouses.backups.storage import COPY_FOLDER, data_place
 from clickhouse_byoc.warehouses.server.storage_profiles import uses_bucket
 
 FOLDERS = (REPLICAS, SHARED, OWN)
@@ -24,11 +24,16 @@ def erase_data(warehouse: Warehouse, deployment: Deployment, world: World) -> bo
     A server deletes only objects that it knows and does not share, and only if it runs. A bucket
     that keeps refusing must not hold up the deletion, so an event reports that.
     """
-    bucket = warehouse.data_bucket or deployment.data_bucket
-    if warehouse.retention is not Retention.DELETE or not uses_bucket(warehouse) or not bucket:
+    place, since = data_place(deployment, warehouse), warehouse.erase_refused_at
+    with_data = warehouse.retention is Retention.DELETE and uses_bucket(warehouse) and place.bucket
+    has_copy = warehouse.restore is not None and warehouse.restore.copy is not None
+    folders = [*(FOLDERS if with_data else ()), *([COPY_FOLDER] if has_copy else [])]
+    if not folders:
         return True
-    place, since = Place(bucket=bucket, prefix=f"{warehouse.prefix}/"), warehouse.erase_refused_at
-    left = world.backups.folders_to_erase.setdefault(warehouse.uid, list(FOLDERS))
+    if (copy := world.backups.copies.get(warehouse.uid)) and copy.is_busy():
+        return False
+    world.backups.copies.pop(warehouse.uid, None)
+    left = world.backups.folders_to_erase.setdefault(warehouse.uid, folders)
     try:
         while left and world.backups.store.erase(place, {}, left[0]):
             left.pop(0)

@@ -52,6 +52,7 @@ WARNING_REASONS = frozenset(
         Reason.SECONDARIES_EXIST,
         Reason.SERVICES_EXIST,
         Reason.NO_TDE_KEY,
+        Reason.NO_IDENTITY,
         Reason.DATA_KEYS_MISSING,
         Reason.CREDENTIALS_LOST,
         Reason.TDE_KEY_UNAVAILABLE,

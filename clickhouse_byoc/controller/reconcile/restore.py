@@ -12,6 +12,7 @@ from clickhouse_byoc.contract.backup import Backup
 from clickhouse_byoc.contract.model import Service, Warehouse
 from clickhouse_byoc.contract.restore import (
     MAX_LISTED_NAMES,
+    CopyState,
     MissingAccess,
     Restore,
     RestorePhase,
@@ -38,6 +39,7 @@ from clickhouse_byoc.warehouses.backups.restore import (
     fail_or_retry,
     next_restore_step,
 )
+from clickhouse_byoc.warehouses.backups.storage import needs_copy
 from clickhouse_byoc.warehouses.backups.table_statistics import databases_of
 from clickhouse_byoc.warehouses.lifecycle.status import would_change
 from clickhouse_byoc.warehouses.server.statements import database_uuid
@@ -189,7 +191,7 @@ def take_step(step: RestoreStep, view: RestoreView, warehouse: Warehouse, world:
     match step.action:
         case RestoreAction.CHOOSE:
             try:
-                return with_databases(step.restore, warehouse, tools)
+                return with_copy(with_databases(step.restore, warehouse, tools), warehouse)
             except StoreError as error:
                 return Restore().because(RestoreReason.NO_BACKUP, str(error))
         case RestoreAction.SEND:
@@ -220,6 +222,11 @@ def with_databases(restore: Restore, warehouse: Warehouse, tools: BackupTools) -
         return Restore().because(RestoreReason.NO_BACKUP, f"{where} does not exist")
     names = databases_of(tools.store.read(restore.place, keys, manifest))
     return replace(restore, databases=tuple(names), path=restore.path.strip("/"))
+
+
+def with_copy(restore: Restore, warehouse: Warehouse) -> Restore:
+    is_needed = restore.place is not None and needs_copy(warehouse, restore.place)
+    return replace(restore, copy=CopyState.COPYING) if is_needed else restore
 
 
 def send(restore: Restore, view: RestoreView, warehouse: Warehouse, world: World) -> Restore:

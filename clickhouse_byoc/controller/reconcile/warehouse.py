@@ -11,6 +11,7 @@ from clickhouse_byoc.contract.service_status import State
 from clickhouse_byoc.contract.warehouse_status import WarehouseStatus
 from clickhouse_byoc.controller.cluster import Key, WarehouseObservation
 from clickhouse_byoc.controller.reconcile.data_erasure import erase_data
+from clickhouse_byoc.controller.reconcile.identities import assign_identity
 from clickhouse_byoc.controller.reconcile.keeper.definitions_copy import COPY_INTERVAL, check_keeper
 from clickhouse_byoc.controller.reconcile.keeper.membership import (
     LONG_RECHECK,
@@ -37,6 +38,7 @@ from clickhouse_byoc.controller.reconcile.warehouse_keys import (
 from clickhouse_byoc.scaling.steps import Action, Reason, Step
 from clickhouse_byoc.warehouses.backups.restore_conditions import restored_condition
 from clickhouse_byoc.warehouses.backups.summary import backup_conditions
+from clickhouse_byoc.warehouses.identities import awaits_identity, describe_refusal
 from clickhouse_byoc.warehouses.keeper.members import MemberStep
 from clickhouse_byoc.warehouses.keeper.recovery import KeeperData
 from clickhouse_byoc.warehouses.lifecycle.packed_parts import packed_parts_condition
@@ -57,8 +59,11 @@ from clickhouse_byoc.warehouses.versions import (
 
 PHASES_BEFORE_READY = (None, "Pending", "Creating")
 SERVING_PHASES = ("Ready", "Scaling")
+IDENTITY_RECHECK = timedelta(seconds=10)
 NOT_READY = Reason.KEEPER_NOT_READY
-REFUSALS = frozenset({Reason.NO_TDE_KEY, Reason.NO_ENGINE, Reason.VERSION_TOO_OLD})
+REFUSALS = frozenset(
+    {Reason.NO_TDE_KEY, Reason.NO_IDENTITY, Reason.NO_ENGINE, Reason.VERSION_TOO_OLD}
+)
 REPAIRS = frozenset({Reason.OBJECTS_DIFFER, Reason.CREDENTIALS_RESTORED})
 DESTRUCTIVE_ACTIONS = frozenset({Action.RECORD_MEMBERS, Action.DELETE_VOLUME})
 """These actions require fresh state instead of the cache."""
@@ -85,6 +90,14 @@ def reconcile_warehouse(key: Key, world: World) -> timedelta | None:
             if warehouse.deleting or wants_recovery(warehouse):  # members do not depend on services
                 world.cluster.refresh_services(key.namespace)
             view = observe_warehouse(warehouse, world)
+        if view.step.action is Action.ADD_FINALIZER and awaits_identity(view.deployment, warehouse):
+            account = assign_identity(warehouse, world.cluster, world.backups.store)
+            if account is None:
+                refusal = step_of(Action.WAIT, Reason.NO_IDENTITY, describe_refusal(warehouse))
+                view = replace(view, step=replace(refusal, look_again=IDENTITY_RECHECK))
+            elif account != warehouse.service_account:
+                world.cluster.change_spec(warehouse, {"serviceAccount": account})
+                return NOW
         view = with_keeper_data(view, world)
         report(view, reported, world)
         world.journal.step(warehouse, view.step, None)

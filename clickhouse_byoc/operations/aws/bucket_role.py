@@ -8,6 +8,7 @@ import shlex
 
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.model import Warehouse
+from clickhouse_byoc.contract.separation import is_from_pool
 from clickhouse_byoc.errors import InvalidRequestError
 from clickhouse_byoc.operations.warehouses.role_request import BucketRole, Place, RoleRequest
 from clickhouse_byoc.permissions.aws import own_buckets
@@ -31,7 +32,8 @@ def bucket_role(place: Place, warehouse: Warehouse, request: RoleRequest) -> Buc
     ending = request.name or f"{warehouse.name}-{place.name}"[:MAX_NAME_LENGTH]
     name = f"{own_buckets.ROLE_PREFIX}{ending}"
     arn = f"arn:{scope.partition}:iam::{request.account or place.account}:role/{name}"
-    trust = guarded_chained_trust(scope, own_buckets.SERVER_ROLE, warehouse.uid)
+    account = warehouse.service_account if is_from_pool(warehouse.service_account) else ""
+    trust = guarded_chained_trust(scope, own_buckets.SERVER_ROLE, warehouse.uid, account)
     folders = [(each.bucket, each.prefix) for each in request.folders]
     access = own_buckets.access_document(scope, folders, request.keys, write=request.write)
     files = literal("s3://{}/{}**".format(*folders[0]))

@@ -34,10 +34,12 @@ from clickhouse_byoc.operations.backups.view import (
 from clickhouse_byoc.operations.cluster import BACKUP, SERVICE, WAREHOUSE, Cluster
 from clickhouse_byoc.operations.dated_names import create_with_dated_name
 from clickhouse_byoc.operations.existing_objects import existing_object
+from clickhouse_byoc.operations.facts import find_facts
 from clickhouse_byoc.operations.services.allowlist import NOBODY, Entry
 from clickhouse_byoc.operations.services.changes import object_document
 from clickhouse_byoc.operations.services.services import Services, request
 from clickhouse_byoc.operations.waiting import Progress, no_progress, require_existing, wait_until
+from clickhouse_byoc.operations.warehouses.identities import refuse_without_identity
 
 REFUSAL_REASONS = ("NoWarehouse", "NoBackupBucket")
 
@@ -163,7 +165,7 @@ class Backups:
         origin = self.find_origin(source, encrypted=encrypted, allowed=allowed)
         for warning in origin.describe_unknown():
             warn(warning)
-        spec = restored_warehouse_spec(origin.warehouse)
+        spec = restored_warehouse_spec(origin.warehouse, find_facts(self.cluster))
         return self.create_restored(source, warehouse, service, spec, origin.primary)
 
     def drill(
@@ -182,7 +184,8 @@ class Backups:
             warn(warning)
         listed = found.primary if found.knows_allowlist else {"allowlist": [NOBODY]}
         primary = MIN_SERVICE_SPEC | stored_fields(listed, ("allowlist",))
-        spec, source = drill_warehouse_spec(found.warehouse), replace(source, drill=True)
+        spec = drill_warehouse_spec(found.warehouse, find_facts(self.cluster))
+        source = replace(source, drill=True)
         return self.create_restored(source, name, name, spec, primary, annotations)
 
     def find_origin(
@@ -219,6 +222,7 @@ class Backups:
         document = object_document("Warehouse", warehouse, self.namespace, restored)
         if annotations:
             document["metadata"]["annotations"] = dict(annotations)
+        refuse_without_identity(self.cluster, document)
         made = self.cluster.create(WAREHOUSE, document)
         size = stored_fields(primary, ("replicas", "memory", "allowlist", "zoneSafeInserts"))
         routing = initial_routing(read_only=False).value

@@ -65,6 +65,8 @@ class ClusterState:
     services: tuple[ServiceView, ...] | None = None
     limits: tuple[str, ...] | None = None
     """Guarantees that do not hold in a cluster that the deployment did not create."""
+    identities: tuple[str, ...] | None = None
+    """Which warehouses share an identity, and whether the next one would lack one."""
 
     def support_warnings(self, cloud: CloudTraits) -> list[str]:
         from clickhouse_byoc.infra.end_of_support.running import warnings
@@ -77,11 +79,14 @@ class ClusterState:
 
 
 def read_cluster(cluster: Cluster, cloud: CloudTraits | None = None) -> ClusterState:
+    from clickhouse_byoc.operations.warehouses.identities import describe_identities
+
     try:
         version = cluster.version()
     except OperationError as error:
         return ClusterState(server=cluster.server, reachable=False, problem=error.problem)
-    readers = (nodes, workloads, warehouses, services, cloud.limits if cloud else lambda _: [])
+    limits = cloud.limits if cloud else lambda _: []
+    readers = (nodes, workloads, warehouses, services, limits, describe_identities)
     with ThreadPoolExecutor(len(readers)) as threads:
         found = [threads.submit(read_or_none, partial(read, cluster)) for read in readers]
     return ClusterState(
@@ -93,6 +98,7 @@ def read_cluster(cluster: Cluster, cloud: CloudTraits | None = None) -> ClusterS
         warehouses=found[2].result(),
         services=found[3].result(),
         limits=found[4].result(),
+        identities=found[5].result(),
     )
 
 

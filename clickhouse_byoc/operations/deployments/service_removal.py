@@ -75,15 +75,15 @@ def backed_up_to(cluster: Cluster, buckets: Collection[str]) -> set[str]:
     """Returns the warehouses whose backups go to one of the buckets. On Azure, the state names an
     account, and a warehouse names ACCOUNT.CONTAINER."""
     from clickhouse_byoc.operations.cluster import WAREHOUSE
-    from clickhouse_byoc.operations.facts import find_facts
+    from clickhouse_byoc.operations.warehouses.identities import find_deployment
 
     if not buckets:
         return set()
-    usual = find_facts(cluster).get("backup_bucket", "")
+    deployment = find_deployment(cluster)
     return {
         each.name
         for each in parse_readable(requested_warehouse, list_objects(cluster, WAREHOUSE))
-        if (name := each.backup.own_bucket.bucket if each.backup.own_bucket else usual)
+        if (name := deployment.backup_bucket_of(each))
         and (name in buckets or name.partition(".")[0] in buckets)
     }
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from clickhouse_byoc.contract.model import Warehouse
 from clickhouse_byoc.contract.names import FACTS, SERVER_ACCOUNT, SYSTEM_NAMESPACE
 from clickhouse_byoc.contract.objects import requested_warehouse
+from clickhouse_byoc.contract.separation import is_from_pool
 from clickhouse_byoc.errors import InvalidRequestError
 from clickhouse_byoc.operations.clouds import cloud_named
 from clickhouse_byoc.operations.cluster import CONFIG_MAP
@@ -21,7 +22,7 @@ def describe_bucket_role(warehouses: Warehouses, name: str, request: RoleRequest
             "On this cloud, servers cannot assume a role for a bucket.",
             "Put an HMAC key or a connection string into a named collection: docs/own-buckets.md.",
         )
-    if not has_shared_identity(warehouse):
+    if not has_known_role(warehouse):
         raise InvalidRequestError(
             f"Warehouse {name} has a service account of its own, {warehouse.service_account}, whose"
             " role this command does not know.",
@@ -34,8 +35,10 @@ def describe_bucket_role(warehouses: Warehouses, name: str, request: RoleRequest
 def server_role(cloud: str, place: Place, warehouse: Warehouse) -> str | None:
     """The role that the role for a bucket must trust; None if there is none, or it is unknown."""
     find = cloud_named(cloud).server_role
-    return find(place) if find and has_shared_identity(warehouse) else None
+    return find(place) if find and has_known_role(warehouse) else None
 
 
-def has_shared_identity(warehouse: Warehouse) -> bool:
-    return warehouse.service_account in ("", SERVER_ACCOUNT)
+def has_known_role(warehouse: Warehouse) -> bool:
+    """The accounts of the pool have the same role, whose rights depend on the session's account."""
+    account = warehouse.service_account
+    return account in ("", SERVER_ACCOUNT) or is_from_pool(account)

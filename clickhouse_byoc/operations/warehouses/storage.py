@@ -16,7 +16,8 @@ from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.contract.model import Warehouse
 from clickhouse_byoc.contract.names import COLLECT, FACTS, SYSTEM_NAMESPACE
 from clickhouse_byoc.contract.new_warehouse import EXPLICIT_CHOICE
-from clickhouse_byoc.contract.objects import warehouse_from
+from clickhouse_byoc.contract.objects import deployment_from, warehouse_from
+from clickhouse_byoc.contract.server_cloud import ServerCloud
 from clickhouse_byoc.contract.storage import Garbage, StorageStatus, recorded_storage
 from clickhouse_byoc.errors import (
     BucketAccessError,
@@ -106,7 +107,7 @@ class WarehouseStorage:
         """Opens the data bucket, by default with the cloud credentials of this process."""
         warehouse, _ = self.read()
         facts = self.warehouses.cluster.get(CONFIG_MAP, FACTS, SYSTEM_NAMESPACE).get("data") or {}
-        name = warehouse.data_bucket or facts.get("data_bucket", "")
+        name = deployment_from(facts, ServerCloud()).data_bucket_of(warehouse)
         try:
             cloud = facts.get("cloud", DEFAULT)
             if open_bucket := cloud_named(cloud).open_bucket:

@@ -30,6 +30,7 @@ from clickhouse_byoc.operations.existing_objects import existing_object
 from clickhouse_byoc.operations.services.changes import object_document
 from clickhouse_byoc.operations.services.view import service_view
 from clickhouse_byoc.operations.waiting import Progress, no_progress, require_existing, wait_until
+from clickhouse_byoc.operations.warehouses.identities import refuse_without_identity
 from clickhouse_byoc.operations.warehouses.view import NOT_HEARD, WarehouseView, warehouse_view
 from clickhouse_byoc.warehouses.server.passwords import OVERLAP_MINUTES
 
@@ -62,11 +63,9 @@ class Warehouses:
             raise InvalidRequestError(f"{why_out_of_range(version)}.", "Use one of those.")
         if "encryption" in given:
             self.refuse_without_key()
-        return warehouse_view(
-            self.cluster.create(
-                WAREHOUSE, object_document("Warehouse", name, self.namespace, given)
-            )
-        )
+        document = object_document("Warehouse", name, self.namespace, given)
+        refuse_without_identity(self.cluster, document)
+        return warehouse_view(self.cluster.create(WAREHOUSE, document))
 
     def refuse_without_key(self) -> None:
         found = self.cluster.find(CONFIG_MAP, FACTS, SYSTEM_NAMESPACE)

@@ -29,6 +29,8 @@ class Changes:
     public_load_balancer: bool | None = None
     deletes_data: bool | None = None
     """Whether the buckets are deleted with the deployment. They cannot be guarded again."""
+    spare_identities: int | None = None
+    """The least number. A higher one in the file stays."""
 
 
 def new_stack_file(configuration: Document, defaults: Document, form: StackForm) -> str:
@@ -56,6 +58,10 @@ def changed_stack_file(text: str, changes: Changes, defaults: Document, form: St
     if changes.deletes_data:
         storage = config.get(f"{NAMESPACE}storage") or {}
         config[f"{NAMESPACE}storage"] = {**storage, "removal": "disposable"}
+    if changes.spare_identities:
+        storage = config.get(f"{NAMESPACE}storage") or {}
+        count = max(changes.spare_identities, storage.get("spareIdentities", 0))
+        config[f"{NAMESPACE}storage"] = {**storage, "spareIdentities": count}
     values = {
         "region": config[f"{NAMESPACE}region"],
         "account": config[f"{NAMESPACE}{form.account}"],

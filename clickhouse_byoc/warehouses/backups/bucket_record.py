@@ -102,7 +102,10 @@ def is_folder_of(warehouse: str, folder: str) -> bool:
 
 
 def is_foreign(backup: Backup, warehouse: Warehouse) -> bool:
-    """Checks whether the backup is stored where only the servers of other warehouses can write."""
+    """Checks whether the backup is stored where only the servers of other warehouses can write.
+    A warehouse that still waits for the backup to restore has none of its own yet."""
+    if not warehouse.source_known:
+        return False
     folder = backup.place.warehouse_folder if backup.place else ""
     return not folder.startswith(f"{account_prefix(warehouse.service_account)}{warehouse.name}-")
 
@@ -127,9 +130,8 @@ def found_document(backup: Backup) -> dict[str, Any]:
 
 def bucket_roots(deployment: Deployment, warehouses: Iterable[Warehouse]) -> set[Place]:
     """The places that hold a folder for each warehouse."""
-    roots = (
-        {Place(bucket=deployment.backup_bucket, prefix="")} if deployment.backup_bucket else set()
-    )
+    buckets = (deployment.backup_bucket, *(backup for _, backup in deployment.identities.values()))
+    roots = {Place(bucket=each, prefix="") for each in buckets if each}
     for warehouse in warehouses:
         if place := backup_place(deployment, warehouse):
             above = place.prefix.removesuffix(f"{warehouse.prefix}/backups/")

@@ -1,15 +1,29 @@
 """Location of a warehouse's backups, and the disks with which its servers access them."""
 
 from collections.abc import Mapping
+from dataclasses import dataclass
 
 from clickhouse_byoc.contract.backup_plan import Place
 from clickhouse_byoc.contract.model import Deployment, Warehouse
+from clickhouse_byoc.contract.separation import account_prefix, is_from_pool
 from clickhouse_byoc.contract.server_cloud import FromEnv, ObjectStorage
 from clickhouse_byoc.warehouses.backups.external_id import EXTERNAL_ID, role_secret_name
 from clickhouse_byoc.warehouses.manifests.parts import Manifest, env_from_secret
 from clickhouse_byoc.warehouses.server.xml_document import Node
 
 KEY_ID, KEY = "access_key_id", "secret_access_key"
+COPY_FOLDER = "restore"
+
+
+@dataclass(frozen=True, kw_only=True)
+class CopyPlace(Place):
+    """A copy of backups. Its disk has the name by which they refer to their bases."""
+
+    source: Place
+
+    @property
+    def disk(self) -> str:
+        return self.source.disk
 
 
 def backup_place(deployment: Deployment, warehouse: Warehouse) -> Place | None:
@@ -25,15 +39,33 @@ def backup_place(deployment: Deployment, warehouse: Warehouse) -> Place | None:
             role_session_name=own.role_session_name,
             secret=own.secret,
         )
-    if not deployment.backup_bucket:
-        return None
-    return Place(bucket=deployment.backup_bucket, prefix=f"{warehouse.prefix}/backups/")
+    bucket = deployment.backup_bucket_of(warehouse)
+    return Place(bucket=bucket, prefix=f"{warehouse.prefix}/backups/") if bucket else None
+
+
+def data_place(deployment: Deployment, warehouse: Warehouse) -> Place:
+    return Place(bucket=deployment.data_bucket_of(warehouse), prefix=f"{warehouse.prefix}/")
+
+
+def needs_copy(warehouse: Warehouse, source: Place) -> bool:
+    """Checks whether the cloud keeps the warehouse's servers from reading the backups there."""
+    account = warehouse.service_account
+    is_own = source.warehouse_folder.startswith(account_prefix(account))
+    return is_from_pool(account) and not (is_own or source.role_arn or source.secret)
+
+
+def copy_place(deployment: Deployment, warehouse: Warehouse, source: Place) -> Place:
+    """The copy is in the data bucket, which is neither locked nor copied to another region."""
+    own = data_place(deployment, warehouse)
+    return CopyPlace(bucket=own.bucket, prefix=f"{own.prefix}{COPY_FOLDER}/", source=source)
 
 
 def places(deployment: Deployment, warehouse: Warehouse) -> list[Place]:
     """The warehouse's own backup location, and the one it is restored from."""
     own = backup_place(deployment, warehouse)
     source = warehouse.restore.place if warehouse.restore else None
+    if source and warehouse.restore and warehouse.restore.copy:
+        source = copy_place(deployment, warehouse, source)
     found = {place.disk: place for place in (own, source) if place is not None}
     return list(found.values())
 

@@ -96,7 +96,7 @@ def options(deployment: Deployment, warehouse: Warehouse, rid: str, source: str)
     return [
         *([f"--cloud={deployment.cloud}"] if deployment.cloud else []),
         f"--region={deployment.region}",
-        f"--bucket={warehouse.data_bucket or deployment.data_bucket}",
+        f"--bucket={deployment.data_bucket_of(warehouse)}",
         f"--prefix={warehouse.prefix}",
         f"--replica={rid}",
         f"--source={source}",

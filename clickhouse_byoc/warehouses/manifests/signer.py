@@ -56,7 +56,7 @@ def disk_arguments(deployment: Deployment, warehouse: Warehouse) -> list[str]:
         backups += ["--disk", place.disk, place.bucket, "--prefix", place.disk, f"/{place.prefix}"]
     if not uses_bucket(warehouse):
         return backups
-    bucket = warehouse.data_bucket or deployment.data_bucket
+    bucket = deployment.data_bucket_of(warehouse)
     return ["--disk", OBJECTS, bucket, f"--needed={OBJECTS}", *backups]
 
 

@@ -134,7 +134,7 @@ def object_disks(
 ) -> dict[str, Node]:
     """The cache is below the encryption, so encrypted data is also encrypted in the cache."""
     storage = deployment.server_cloud.storage
-    bucket = warehouse.data_bucket or deployment.data_bucket
+    bucket = deployment.data_bucket_of(warehouse)
     cache_gib = warehouse.volume.cache_gib_for(size.memory_gib)
     disks: dict[str, Node] = {
         OBJECTS: {

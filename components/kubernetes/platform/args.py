@@ -49,6 +49,8 @@ class Buckets:
     """The backup bucket deletes objects of this age; None if it does not, or if that is unknown."""
     warehouse_backups: tuple[pulumi.Input[str], ...] = ()
     """The backup buckets of single warehouses, which have the same rule."""
+    identities: tuple[tuple[str, pulumi.Input[str], pulumi.Input[str]], ...] = ()
+    """The pool of accounts for warehouses, each with its data bucket and its backup bucket."""
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -48,6 +48,7 @@ from clickhouse_byoc.contract.names import (
     COPY_DAYS_FACT,
     DELETED_DAYS_FACT,
     EXPIRY_DAYS_FACT,
+    IDENTITIES_FACT,
     TAGS_FACT,
     WAREHOUSE_BUCKETS_FACT,
 )
@@ -193,6 +194,8 @@ def deployment_facts(
         optional[COPY_DAYS_FACT] = str(buckets.backup_copy_days)
     if buckets.backup_expiry_days:
         optional[EXPIRY_DAYS_FACT] = str(buckets.backup_expiry_days)
+    if buckets.identities:
+        optional[IDENTITIES_FACT] = pulumi.Output.json_dumps(list(map(list, buckets.identities)))
     if buckets.warehouse_backups:
         optional[WAREHOUSE_BUCKETS_FACT] = pulumi.Output.all(*buckets.warehouse_backups).apply(
             " ".join

@@ -16,7 +16,11 @@ def phase_identities(config: AzureStackConfig) -> PhaseIdentities | None:
     return PhaseIdentities(
         names={phase: getattr(config.access.client_ids, phase.value) for phase in Phase},
         operating_access={"phase": Phase.OPERATE.value},
-        provisioning_keys=("endpoints.privateLink", "endpoints.publicSourceRanges"),
+        provisioning_keys=(
+            "endpoints.privateLink",
+            "endpoints.publicSourceRanges",
+            "storage.spareIdentities",
+        ),
         denial=r"AuthorizationFailed|ForbiddenByRbac",
         find_refusal=partial(find_refusal, config),
     )

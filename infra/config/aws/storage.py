@@ -10,7 +10,7 @@ from clickhouse_byoc.infra.config.aws.access import RolesMadeBy
 from clickhouse_byoc.infra.config.aws.identifiers import KeyArn, Region, RoleArn
 from clickhouse_byoc.infra.config.aws.regions import REGION_ZONES, nearest_regions
 from clickhouse_byoc.infra.config.section import Finding, Section
-from clickhouse_byoc.infra.config.warehouses import WarehouseName
+from clickhouse_byoc.infra.config.spare_identities import ListedWarehouse, spare_identities
 from clickhouse_byoc.permissions.aws.names import MAX_IAM_NAME_LENGTH
 from clickhouse_byoc.permissions.aws.own_buckets import warehouse_suffix
 
@@ -80,10 +80,11 @@ class StorageConfig(Section):
     backup_replica: BackupReplicaConfig | None = Field(
         None, description="Copies of backups in another region; none if not set"
     )
-    warehouse_buckets: tuple[WarehouseName, ...] = Field(
+    spare_identities: int = spare_identities(10)
+    warehouse_buckets: tuple[ListedWarehouse, ...] = Field(
         (),
         description="Warehouses with their own folders in the buckets for data and backups, and a"
-        " role that can access no others. The others share one role. List a warehouse before you"
+        " role that can access no others. List a warehouse before you"
         " create it; it cannot be removed from the list",
         examples=[["main"]],
     )

@@ -9,7 +9,7 @@ from clickhouse_byoc.infra.config.azure.cluster import PublicCidr
 from clickhouse_byoc.infra.config.azure.identifiers import SubnetId
 from clickhouse_byoc.infra.config.removal import Removal
 from clickhouse_byoc.infra.config.section import Finding, Section
-from clickhouse_byoc.infra.config.warehouses import WarehouseName
+from clickhouse_byoc.infra.config.spare_identities import ListedWarehouse, spare_identities
 
 if TYPE_CHECKING:
     from clickhouse_byoc.infra.config.azure.stack import AzureStackConfig
@@ -45,10 +45,11 @@ class StorageConfig(Section):
         description="Resource IDs of other subnets that may reach them, such as that of"
         " a deployment that restores the backups. Each needs a service endpoint for storage",
     )
-    warehouse_buckets: tuple[WarehouseName, ...] = Field(
+    spare_identities: int = spare_identities(3)
+    warehouse_buckets: tuple[ListedWarehouse, ...] = Field(
         (),
         description="Warehouses with their own containers for data and backups, and an identity"
-        " that can access no others. The others share the deployment's. List a warehouse before"
+        " that can access no others. The others get them from a pool. List a warehouse before"
         " you create it",
         examples=[["main"]],
     )
@@ -85,5 +86,12 @@ def check_storage(config: "AzureStackConfig") -> Iterator[Finding]:
             path,
             f"has {len(names)} warehouses, more than the identity for data keys can trust",
             f"Use {MAX_FEDERATED_CREDENTIALS - 1} or fewer, or turn encryption.tde off",
+            also=(("encryption", "tde"),),
+        )
+    elif config.encryption.tde and storage.spare_identities >= MAX_FEDERATED_CREDENTIALS:
+        yield Finding(
+            ("storage", "spareIdentities"),
+            "is more than the identity for data keys can trust",
+            f"Use {MAX_FEDERATED_CREDENTIALS - 1} or fewer, or another deployment",
             also=(("encryption", "tde"),),
         )

@@ -8,7 +8,7 @@ from pydantic import AfterValidator, Field
 from clickhouse_byoc.infra.config.gcp.access import AccountsMadeBy
 from clickhouse_byoc.infra.config.removal import Removal
 from clickhouse_byoc.infra.config.section import Finding, Section, wrong
-from clickhouse_byoc.infra.config.warehouses import WarehouseName
+from clickhouse_byoc.infra.config.spare_identities import ListedWarehouse, spare_identities
 from clickhouse_byoc.permissions.gcp.deployment import IdentityKind
 
 if TYPE_CHECKING:
@@ -50,10 +50,11 @@ class StorageConfig(Section):
         description="Days during which nobody can delete a backup, not even the project's owner."
         " Can only be increased after creation",
     )
-    warehouse_buckets: tuple[WarehouseName, ...] = Field(
+    spare_identities: int = spare_identities(3)
+    warehouse_buckets: tuple[ListedWarehouse, ...] = Field(
         (),
         description="Warehouses with their own buckets for data and backups, and a service account"
-        " that can access no others. The others share the deployment's. List a warehouse before"
+        " that can access no others. The others get them from a pool. List a warehouse before"
         " you create it",
         examples=[["main"]],
     )

@@ -17,7 +17,7 @@ def phase_identities(config: GcpStackConfig) -> PhaseIdentities | None:
     return PhaseIdentities(
         names=emails,
         operating_access={"serviceAccount": emails[Phase.OPERATE]},
-        provisioning_keys=("endpoints.privateServiceConnect",),
+        provisioning_keys=("endpoints.privateServiceConnect", "storage.spareIdentities"),
         denial=r"Error 403|PERMISSION_DENIED",
         find_refusal=partial(find_refusal, config),
     )

@@ -3,6 +3,7 @@ anything is planned."""
 
 from collections.abc import Iterator
 
+from clickhouse_byoc.contract.separation import is_from_pool
 from clickhouse_byoc.infra.config.gcp.machine_types import FAMILIES
 from clickhouse_byoc.infra.config.gcp.network import zones_of
 from clickhouse_byoc.infra.config.gcp.node_pools import disk_type
@@ -132,5 +133,5 @@ def warehouse_buckets(was: RecordedSettings, wanted: GcpStackConfig) -> Iterator
         if name_of(bucket).startswith(OF_WAREHOUSE):
             warehouse = name_of(bucket).removeprefix(OF_WAREHOUSE).rpartition("-")[0]
             name = values_of(bucket).get("name") or name_of(bucket)
-            is_kept = warehouse in wanted.storage.warehouse_buckets
+            is_kept = is_from_pool(warehouse) or warehouse in wanted.storage.warehouse_buckets
             yield bucket_holder(bucket, name, "storage.warehouseBuckets", is_kept=is_kept)

@@ -21,6 +21,7 @@ from clickhouse_byoc.local.aws.eks.backend import LocalEksBackend
 from clickhouse_byoc.local.aws.eks.cluster import LocalCluster
 from clickhouse_byoc.local.aws.eks.pod_identity import PodIdentityAssociation, association_of
 from clickhouse_byoc.local.aws.iam.callers import PARTITION, find_role
+from clickhouse_byoc.local.aws.iam.session_tags import keep
 from clickhouse_byoc.local.aws.iam.trust import role_trusts, service_principal
 from clickhouse_byoc.local.aws.refusal import AwsRefusalError
 
@@ -72,6 +73,7 @@ class EksAuthResponse(BaseResponse):
             duration=SESSION_S,
             external_id="",
         )
+        keep(session, tags, tags, None)  # all tags of EKS Pod Identity are transitive
         return {
             "subject": {
                 "namespace": association.namespace,

@@ -29,7 +29,7 @@ from clickhouse_byoc.local.aws.iam.conditions import UnsupportedConditionError, 
 from clickhouse_byoc.local.aws.iam.evaluation import Ask, Verdict, decide
 from clickhouse_byoc.local.aws.iam.moto_facts import MotoFacts
 from clickhouse_byoc.local.aws.iam.service_linked_roles import make_service_linked_roles
-from clickhouse_byoc.local.aws.iam.session_tags import session_of, transitive_tags
+from clickhouse_byoc.local.aws.iam.session_tags import principal_tags, session_of, transitive_tags
 from clickhouse_byoc.local.aws.iam.trust import iam_principal
 
 CREDENTIAL = re.compile(r"Credential=([^/]+)/\d+/([^/]+)/[^/]+/aws4_request")
@@ -112,7 +112,7 @@ class Enforcement:
 def decisions(call: Call, caller: Caller, key: str) -> tuple[Decision, ...]:
     facts = MotoFacts(account=call.account, region=call.region)
     principal = iam_principal(caller)
-    wanted = asks(call, facts, caller_context(caller))
+    wanted = asks(call, facts, {**caller_context(caller), **principal_tags(call.transitive_tags)})
     return tuple(
         Decision(ask=ask, verdict=decide(ask, policies_of(caller, key, ask), principal))
         for ask in wanted

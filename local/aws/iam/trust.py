@@ -18,7 +18,12 @@ from clickhouse_byoc.local.aws.iam.conditions import (
     like,
 )
 from clickhouse_byoc.local.aws.iam.evaluation import Principal
-from clickhouse_byoc.local.aws.iam.session_tags import keep, session_of, transitive_tags
+from clickhouse_byoc.local.aws.iam.session_tags import (
+    keep,
+    principal_tags,
+    session_of,
+    transitive_tags,
+)
 from clickhouse_byoc.local.aws.refusal import AwsRefusalError
 
 
@@ -80,7 +85,7 @@ class LocalTokenResponse(TokenResponse):
         session = session_of(self.current_account, self.access_key)
         tagged = bool(tags or transitive_tags(session))
         actions = ["sts:AssumeRole", *(["sts:TagSession"] if tagged else [])]
-        context = self.context(caller, tags)
+        context = {**self.context(caller, tags), **principal_tags(transitive_tags(session))}
         for action in actions:
             if action == "sts:TagSession":  # it lacks this condition key
                 context = {key: value for key, value in context.items() if key != "sts:ExternalId"}

@@ -36,6 +36,7 @@ BEARER = re.compile(r"^authorization: Bearer (\S+)\r\n", re.MULTILINE | re.IGNOR
 OLDEST_VERSION_WITH_TOKENS = "2017-11-09"
 MAX_BODY_BYTES = 5000 * 1024**2
 NOT_ALLOWED = "This request is not authorized to perform this operation using this permission."
+SOURCE_TOKEN = "x-ms-copy-source-authorization"  # noqa: S105 - the name of a header
 
 
 class Gateway:
@@ -57,6 +58,8 @@ class Gateway:
             await self.require_holder(target)
             if operation == "undelete":
                 return await self.undelete(target)
+            if SOURCE_TOKEN in request.headers:
+                body = await self.read_source(request)
             deleted = [target] if request.method == "DELETE" else []
             if operation == "batch":
                 body = IN_BATCH.sub(
@@ -83,6 +86,7 @@ class Gateway:
             name: value
             for name, value in request.headers.items()
             if not name.lower().startswith((*OF_ONE_CONNECTION, "content-length", "x-gateway-"))
+            and not (SOURCE_TOKEN in request.headers and "-source" in name.lower())
         }
         path = resolve_path(request.raw_path)
         path = path.replace(f"/{target.account}{QUEUE_SUFFIX}", f"/{target.account}", 1)
@@ -130,6 +134,17 @@ class Gateway:
             raise RefusalError(403, "AuthenticationFailed", "Only Bearer is supported.")
         key = self.delegations.issue(target.account, token, request.headers["x-ms-version"], body)
         return web.Response(text=key, content_type="application/xml")
+
+    async def read_source(self, request: web.Request) -> bytes:
+        """Returns the content for Put Block From URL, whose source may be in another account."""
+        url = urlsplit(request.headers["x-ms-copy-source"])
+        source = target_of(url.netloc, url.path)
+        self.require(request.headers[SOURCE_TOKEN].removeprefix("Bearer "), "GET", source, {})
+        wanted = {"x-ms-range": request.headers.get("x-ms-source-range", "bytes=0-")}
+        content = await self.send("GET", source, f"/{quote(source.name)}", **wanted)
+        if content is None or request.query.get("comp") != "block":
+            raise RefusalError(404, "CannotVerifyCopySource", "The source cannot be read.")
+        return content
 
     async def undelete(self, target: Target) -> web.Response:
         content = self.deleted[target.account, target.child].pop(target.name, None)
@@ -214,7 +229,7 @@ class Gateway:
 def copy_source(request: web.Request, target: Target) -> Target | None:
     """Azure uses the request's credentials for a source in the same account only. Sources with
     credentials of their own are refused here too: Azurite would fetch them from anywhere."""
-    if "x-ms-copy-source" not in request.headers:
+    if "x-ms-copy-source" not in request.headers or SOURCE_TOKEN in request.headers:
         return None
     url = urlsplit(request.headers["x-ms-copy-source"])
     source = target_of(url.netloc, url.path)

@@ -29,6 +29,7 @@ from clickhouse_byoc.local.gcp.storage.soft_delete import (
 
 OBJECTS = re.compile(r"/(?:(?P<part>download|upload)/)?storage/v1/b/(?P<b>[^/]+)/o(?:/(?P<o>.+))?")
 RESTORE = "/restore"
+REWRITE = re.compile(r"(.+)/rewriteTo/b/([^/]+)/o/(.+)")
 CONDITION = "ifGenerationMatch"
 LIST_TAG = "{http://s3.amazonaws.com/doc/2006-03-01/}"
 NEITHER = ("startOffset", "endOffset", "matchGlob")
@@ -61,6 +62,8 @@ class JsonApi:
             case "POST", None, True if key.endswith(RESTORE):
                 name = key.removesuffix(RESTORE)
                 return json_response(self.restore_object(request, member, bucket, name))
+            case "POST", None, True if rewrite := REWRITE.fullmatch(key):
+                return json_response(self.rewrite(request, member, bucket, *rewrite.groups()))
             case "POST", "upload", False if request.args.get("uploadType") == "resumable":
                 about = request.get_json(force=True, silent=True) or {}
                 self.require_writable(member, bucket, name_of(request, about))
@@ -133,6 +136,21 @@ class JsonApi:
         generation = request.args.get("generation")
         kept = find_soft_deleted(self.objects, self.buckets, bucket, key, generation)
         return self.upload_object(request, member, bucket, {"name": key}, kept.kind, kept.content)
+
+    def rewrite(
+        self, request: Request, member: str | None, bucket: str, key: str, there: str, name: str
+    ) -> dict[str, Any]:
+        """Google may need several requests for any object, so this always takes two."""
+        require(self.buckets, member, "storage.objects.get", bucket, key)
+        self.require_writable(member, there, name)
+        found = self.objects.ask("GET", bucket, key)
+        size = str(len(found.data))
+        progress = {"kind": "storage#rewriteResponse", "objectSize": size}
+        if not request.args.get("rewriteToken"):
+            return progress | {"done": False, "totalBytesRewritten": "0", "rewriteToken": "begun"}
+        kind = found.headers["Content-Type"]
+        made = self.upload_object(request, member, there, {"name": name}, kind, found.data)
+        return progress | {"done": True, "totalBytesRewritten": size, "resource": made}
 
     def require_writable(self, member: str | None, bucket: str, key: str) -> None:
         require(self.buckets, member, "storage.objects.create", bucket, key)

@@ -1,11 +1,11 @@
 """The roles of a deployment: who may assume each one, and what it may do."""
 
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from enum import StrEnum
 from typing import Any
 
-from clickhouse_byoc.contract.separation import account_prefix, separate_account
+from clickhouse_byoc.contract.separation import POOL_ACCOUNT, account_prefix, separate_account
 from clickhouse_byoc.permissions.aws import trust
 from clickhouse_byoc.permissions.aws.deployment import (
     autoscaling,
@@ -53,6 +53,8 @@ class ServiceAccount:
 
     namespace: str
     name: str
+    others: str = ""
+    """A pattern for further accounts."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -136,8 +138,11 @@ DEPLOYMENT_ROLES = (
     DeploymentRole(
         suffix=SERVER_ROLE,
         purpose="data and backups of ClickHouse",
-        taken_on_by=ServiceAccount(namespace="clickhouse", name="clickhouse-server"),
+        taken_on_by=ServiceAccount(
+            namespace="clickhouse", name="clickhouse-server", others=f"{POOL_ACCOUNT}*"
+        ),
         rows=storage.CLICKHOUSE,
+        denied=storage.SEPARATE_FOLDERS,
     ),
     DeploymentRole(
         suffix="controller",
@@ -200,13 +205,8 @@ def needed_roles(features: frozenset[RoleFeature]) -> tuple[DeploymentRole, ...]
 
 
 def deployed_roles(features: frozenset[RoleFeature], scope: Scope) -> tuple[DeploymentRole, ...]:
-    """Adds the roles of separate warehouses, and closes their folders to the shared role."""
-    denied = storage.SEPARATE_FOLDERS if scope.separate_warehouses else ()
-    common = (
-        replace(role, denied=denied) if role.suffix == SERVER_ROLE else role
-        for role in needed_roles(features)
-    )
-    return (*common, *map(warehouse_role, scope.separate_warehouses))
+    """Adds the roles of separate warehouses."""
+    return (*needed_roles(features), *map(warehouse_role, scope.separate_warehouses))
 
 
 def warehouse_role(warehouse: str) -> DeploymentRole:
@@ -229,8 +229,8 @@ def trust_policy(
     role: DeploymentRole, scope: Scope, operator: trust.Operator | None
 ) -> dict[str, Any]:
     match role.taken_on_by:
-        case ServiceAccount(namespace=namespace, name=name):
-            return trust.pod_trust(scope, namespace, name)
+        case ServiceAccount(namespace=namespace, name=name, others=others):
+            return trust.pod_trust(scope, namespace, name, others)
         case RoleOfPods(suffix=suffix):
             separate = scope.separate_warehouses if suffix == SERVER_ROLE else ()
             return trust.chained_trust(scope, suffix, *map(warehouse_suffix, separate))

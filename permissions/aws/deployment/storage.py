@@ -1,9 +1,10 @@
 """Permissions for objects in the buckets: ClickHouse, the controller, the collector, and
 Prometheus with Thanos."""
 
-from clickhouse_byoc.contract.separation import SEPARATE_PREFIX, SHARED_PREFIX
+from clickhouse_byoc.contract.names import SERVER_ACCOUNT
+from clickhouse_byoc.contract.separation import POOL_ACCOUNT, SEPARATE_PREFIX, SHARED_PREFIX
 from clickhouse_byoc.permissions.aws.conditions import equals, like
-from clickhouse_byoc.permissions.aws.rows import Grant, grants
+from clickhouse_byoc.permissions.aws.rows import Condition, Grant, grants
 
 WAREHOUSE_PREFIX = "ch-s3-*"
 """Each warehouse stores its objects under its own prefix, which starts like this."""
@@ -29,21 +30,28 @@ def bucket_key(component: str) -> tuple[Grant, ...]:
     )
 
 
-def server_rows(folders: str) -> tuple[Grant, ...]:
+def folder_rows(folders: str, *conditions: Condition) -> tuple[Grant, ...]:
     return (
         *grants(
             OBJECTS,
             f"{DATA}/{folders}",
             f"{BACKUP}/{folders}",
             component="CH-S3-Role",
+            conditions=conditions,
         ),
         *grants(
             "s3: ListBucket",
             DATA,
             BACKUP,
             component="CH-S3-Role",
-            conditions=(like("s3:prefix", folders),),
+            conditions=(like("s3:prefix", folders), *conditions),
         ),
+    )
+
+
+def server_rows(folders: str, *conditions: Condition) -> tuple[Grant, ...]:
+    return (
+        *folder_rows(folders, *conditions),
         *grants("s3: GetBucketLocation", DATA, BACKUP, component="CH-S3-Role"),
         *bucket_key("CH-S3-Role"),
         *grants(  # session tags of a pod are passed on to every role that it assumes
@@ -59,27 +67,34 @@ def server_rows(folders: str) -> tuple[Grant, ...]:
     )
 
 
-CLICKHOUSE = server_rows(WAREHOUSE_PREFIX)
+POD_ACCOUNT = "aws:PrincipalTag/kubernetes-service-account"
+"""EKS tags each session with the service account of its pod."""
+IS_SHARED = equals(POD_ACCOUNT, SERVER_ACCOUNT)
+CLICKHOUSE = (
+    *server_rows(WAREHOUSE_PREFIX, IS_SHARED),
+    *folder_rows(f"{SEPARATE_PREFIX}${{{POD_ACCOUNT}}}_*", like(POD_ACCOUNT, f"{POOL_ACCOUNT}*")),
+)
 
-SEPARATE_FOLDERS = (  # The shared role is denied these.
+SEPARATE_FOLDERS = (  # The shared account is denied these.
     *grants(
         OBJECTS,
         f"{DATA}/{SEPARATE_PREFIX}*",
         f"{BACKUP}/{SEPARATE_PREFIX}*",
         component="CH-S3-Role",
+        conditions=(IS_SHARED,),
     ),
     *grants(  # A listing of all folders would show the names of their tables.
         "s3: ListBucket",
         DATA,
         BACKUP,
         component="CH-S3-Role",
-        conditions=(like("s3:prefix", SHARED_PREFIX, f"{SEPARATE_PREFIX}*"),),
+        conditions=(like("s3:prefix", SHARED_PREFIX, f"{SEPARATE_PREFIX}*"), IS_SHARED),
     ),
 )
 
 CONTROLLER = (
-    *grants(
-        "s3: GetObject PutObject DeleteObject",
+    *grants(  # It also copies a backup to the warehouse that restores it.
+        "s3: GetObject PutObject DeleteObject AbortMultipartUpload",
         f"{DATA}/{WAREHOUSE_PREFIX}",
         f"{BACKUP}/{WAREHOUSE_PREFIX}",
         component="controller",

@@ -11,6 +11,7 @@ from clickhouse_byoc.components.aws.eks_releases import ADDON_VERSIONS, Addon
 from clickhouse_byoc.components.aws.kubeconfig import kubeconfig
 from clickhouse_byoc.components.aws.node_pool import POOL_LABEL
 from clickhouse_byoc.components.kubernetes import names as kubernetes_names
+from clickhouse_byoc.contract.separation import is_from_pool
 from clickhouse_byoc.infra.aws.layers import create_layers
 from clickhouse_byoc.infra.config import parse
 from clickhouse_byoc.permissions.aws.deployment.roles import DEPLOYMENT_ROLES, ServiceAccount
@@ -259,7 +260,9 @@ def test_addons_for_names_and_certificates_come_with_a_zone() -> None:
 
 
 def test_each_service_account_takes_on_its_own_role() -> None:
-    associations = example().all(IDENTITY)
+    associations = [
+        a for a in example().all(IDENTITY) if not is_from_pool(a.inputs["serviceAccount"])
+    ]
     pairs = {
         (a.inputs["namespace"], a.inputs["serviceAccount"]): a.inputs["roleArn"]
         for a in associations

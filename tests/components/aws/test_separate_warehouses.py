@@ -6,6 +6,8 @@ from dataclasses import replace
 
 import pytest
 
+from clickhouse_byoc.contract.names import IDENTITIES_FACT
+from clickhouse_byoc.contract.separation import is_from_pool, pool_accounts
 from clickhouse_byoc.contract.stored_spec import drill_warehouse_spec, restored_warehouse_spec
 from clickhouse_byoc.infra.aws.scope import scope
 from clickhouse_byoc.infra.config import ConfigError, parse
@@ -13,6 +15,7 @@ from clickhouse_byoc.infra.config.aws.storage import MAX_SEPARATE_WITH_TDE
 from clickhouse_byoc.infra.fixed.guard import refused_changes
 from clickhouse_byoc.local.aws.iam.evaluation import Ask, Policies, Principal, decide
 from clickhouse_byoc.permissions.aws.boundary import boundary_document
+from clickhouse_byoc.permissions.aws.deployment.storage import POD_ACCOUNT
 from clickhouse_byoc.permissions.aws.documents import size
 from clickhouse_byoc.permissions.aws.operator.access_roles import phase_role
 from clickhouse_byoc.permissions.aws.rows import Feature
@@ -29,7 +32,15 @@ DATA, BACKUP = map(SCOPE.bucket_arn, (BucketPurpose.DATA, BucketPurpose.BACKUP))
 ASSOCIATION = "aws:eks/podIdentityAssociation:PodIdentityAssociation"
 
 
+POOL = {"first": "byoc-servers-1", "tenth": "byoc-servers-10"}
+"""Warehouses to which the controller has given an identity. `main` is from before the pool."""
+ALL = [*NAMES, *POOL]
+FACTS = {IDENTITIES_FACT: "[]"}
+
+
 def spec_of(warehouse):
+    if warehouse in POOL:
+        return {"serviceAccount": POOL[warehouse]}
     return deployment().named(f"warehouse-{warehouse}").inputs["spec"]
 
 
@@ -44,13 +55,18 @@ def association_of(warehouse):
 
 
 def role_of(warehouse):
-    return association_of(warehouse).name.removeprefix("cluster-identity-")
+    name = association_of(warehouse).inputs["roleArn"].rpartition("/")[2]
+    return name.removeprefix(SCOPE.role_name(""))
 
 
-def may(role, action, resource, prefix=None):
+def may(user, action, resource, prefix=None):
+    """`user` is a warehouse, or the suffix of another role."""
+    role = role_of(user) if user in ALL else user
     policy = deployment().one("aws:iam/rolePolicy:RolePolicy", f"access-role-{role}")
     rights = {"rights": json.loads(policy.inputs["policy"])}
     context = {} if prefix is None else {"s3:prefix": prefix}
+    if user in ALL:
+        context[POD_ACCOUNT] = association_of(user).inputs["serviceAccount"]
     return decide(
         Ask(action=action, resource=resource, context=context),
         Policies(identity=rights, boundary=boundary_document(SCOPE)),
@@ -64,19 +80,24 @@ def verdicts(role, folder):
     return objects | {may(role, "s3:ListBucket", bucket, f"{folder}/") for bucket in (DATA, BACKUP)}
 
 
-@pytest.mark.parametrize(("user", "owner"), list(itertools.product(NAMES, NAMES)))
-def test_servers_reach_only_their_warehouse_and_its_restored_copies(user, owner):
+@pytest.mark.parametrize(("user", "owner"), list(itertools.product(ALL, ALL)))
+def test_servers_reach_only_their_warehouse_and_its_drills(user, owner):
     spec = spec_of(owner)
-    copies = {"copy": restored_warehouse_spec(spec), "drill": drill_warehouse_spec(spec)}
-    for name, each in {owner: spec, **copies}.items():
-        assert verdicts(role_of(user), folder_of(name, each)) == {user == owner}
+    assert "serviceAccount" not in restored_warehouse_spec(spec, FACTS)
+    for name, each in {owner: spec, "drill": drill_warehouse_spec(spec, FACTS)}.items():
+        assert verdicts(user, folder_of(name, each)) == {user == owner}
 
 
-@pytest.mark.parametrize(("user", "owner"), list(itertools.permutations(NAMES, 2)))
+def test_the_pool_has_an_identity_for_the_unlisted_warehouse_and_ten_more():
+    accounts = {each.inputs["serviceAccount"] for each in deployment().all(ASSOCIATION)}
+    assert {each for each in accounts if is_from_pool(each)} == set(pool_accounts(11))
+
+
+@pytest.mark.parametrize(("user", "owner"), list(itertools.permutations(ALL, 2)))
 def test_no_shorter_prefix_lists_another_warehouse(user, owner):
     folder = folder_of(owner, spec_of(owner))
     for prefix in (None, *(folder[:length] for length in range(len(folder) + 1))):
-        assert not may(role_of(user), "s3:ListBucket", BACKUP, prefix), prefix
+        assert not may(user, "s3:ListBucket", BACKUP, prefix), prefix
 
 
 def test_the_controller_and_the_collector_clean_up_separate_folders():
@@ -91,7 +112,7 @@ def test_every_server_can_assume_the_role_for_data_keys():
     (statement,) = json.loads(role.inputs["assumeRolePolicy"])["Statement"]
     trusted = statement["Condition"]["ArnEquals"]["aws:PrincipalArn"]
     assert set(trusted) == {SCOPE.role_arn(role_of(name)) for name in NAMES}
-    assert may(role_of("sales"), "sts:AssumeRole", SCOPE.role_arn("tde-delegate"))
+    assert may("sales", "sts:AssumeRole", SCOPE.role_arn("tde-delegate"))
     longest = ["x" * (64 - len(SCOPE.role_name("")))] * (MAX_SEPARATE_WITH_TDE + 1)
     assert size(chained_trust(replace(SCOPE, partition="aws-us-gov"), *longest)) <= 2048
 
@@ -140,6 +161,7 @@ def test_an_existing_warehouse_neither_joins_nor_leaves_the_list(names, wrong):
 
 INVALID = {
     "is listed twice": listing(["sales", "sales"]),
+    "as the spare identities do": listing(["byoc-servers-1"]),
     "Use at most 18 characters": listing(["w" * 19]) | {"name": "d" * 24},
     "List at most 15": listing([f"w{number}" for number in range(16)]),
     "onboarding stack does not create": DOCUMENT | {"access": {"deploymentRoles": "onboarding"}},

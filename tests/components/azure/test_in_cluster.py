@@ -2,6 +2,7 @@
 
 from typing import Any
 
+from clickhouse_byoc.contract.separation import pool_accounts
 from tests.components.azure.deployments import whole
 
 CLIENT_ID = "azure.workload.identity/client-id"
@@ -22,6 +23,7 @@ def test_each_account_names_its_own_identity() -> None:
     assert named == {
         "clickhouse-server": "client-of-azure-peered-server",
         "warehouse-payments": "client-of-azure-peered-server-payments",
+        **{each: f"client-of-azure-peered-server-{each}" for each in pool_accounts(3)},
         "clickhouse-collector": "client-of-azure-peered-collector",
         "controller": "client-of-azure-peered-controller",
         "prometheus": "client-of-azure-peered-metrics",

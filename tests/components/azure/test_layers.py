@@ -4,6 +4,7 @@ import json
 
 import pytest
 
+from clickhouse_byoc.contract.separation import pool_accounts
 from clickhouse_byoc.infra.azure.taking_down import config_for_removal
 from clickhouse_byoc.infra.config import parse
 from clickhouse_byoc.infra.config.azure.stack import AzureStackConfig
@@ -126,7 +127,7 @@ def test_guarded_data_outlives_the_stack_with_all_that_opens_it() -> None:
 def test_disposable_data_is_deleted_with_the_stack() -> None:
     seen = example("trial")
     holders = (*seen.all(ACCOUNT), *seen.all(CONTAINER))
-    assert len(holders) == 6
+    assert len(holders) == 6 + 2 * len(pool_accounts(3))
     assert not any(each.protect or each.retain_on_delete for each in holders)
     assert not seen.all(KEY)
 
@@ -186,8 +187,16 @@ def test_servers_reach_only_their_own_containers() -> None:
     shared, separate = shared - signing, separate - signing
     assert shared == {(blobs, "data"), (blobs, "backup")}
     assert separate == {(blobs, own), (blobs, own_backups)}
+    for account in pool_accounts(3):
+        names = (
+            seen.named(f"storage-{each}-{account}").inputs["name"] for each in ("data", "backup")
+        )
+        containers = {(blobs, name) for name in names}
+        assert roles_of(seen, f"-server-{account}") - signing == containers
+        separate |= containers
     assert roles_of(seen, "-controller") == {*shared, *separate, (Role.KEY_VAULT_READER, "tde")}
-    assert roles_of(seen, "-collector") == {(blobs, "data"), (blobs, own)}
+    data = {(role, name) for role, name in shared | separate if name.startswith("data")}
+    assert roles_of(seen, "-collector") == data
     limited = {each.inputs["principalId"] for each in seen.all(ASSIGNMENT)
                if "condition" in each.inputs}  # fmt: skip
     assert limited == {"principal-of-azure-peered-collector"}
@@ -199,6 +208,7 @@ def test_all_servers_may_open_data_keys_through_a_second_identity() -> None:
     assert {(each["issuer"], each["subject"].rpartition(":")[2]) for each in trusted} == {
         (ISSUER, "clickhouse-server"),
         (ISSUER, "warehouse-payments"),
+        *((ISSUER, each) for each in pool_accounts(3)),
     }
     assert roles_of(seen, "-tde") == {(Role.KEY_VAULT_CRYPTO_SERVICE_ENCRYPTION_USER, "tde")}
 

@@ -6,7 +6,9 @@ import pytest
 
 from clickhouse_byoc.clouds.cloud import VARIABLE
 from clickhouse_byoc.contract.names import POOL_LABEL
+from clickhouse_byoc.contract.separation import pool_accounts
 from clickhouse_byoc.local.kubelet.nodes.gke_view import nodes_of
+from clickhouse_byoc.permissions.gcp.names import short_name
 from tests.components.gcp.deployments import deployed, example, small
 from tests.engine import Run
 from tests.infra.config.gcp_documents import GOOD_GCP
@@ -101,6 +103,7 @@ def test_pods_act_as_the_account_that_their_own_is_annotated_with() -> None:
         "clickhouse/clickhouse-collector",
         "byoc-system/controller",
         "byoc-monitoring/prometheus",
+        *(f"clickhouse/{each}" for each in pool_accounts(3 + len(seen.all(WAREHOUSE)))),
     }
     for account in seen.all("kubernetes:core/v1:ServiceAccount"):
         metadata = account.inputs["metadata"]
@@ -252,7 +255,8 @@ def test_only_servers_can_decrypt_data_keys_through_an_account_for_that() -> Non
     acting = {g.inputs["member"] for g in seen.all(IDENTITY)
               if "acme-tde@" in g.inputs.get("serviceAccountId", "")}  # fmt: skip
     domain = "acme-clickhouse.iam.gserviceaccount.com"
-    assert acting == {f"serviceAccount:acme-{name}@{domain}" for name in ("server", "wh-bvxea6")}
+    own = (f"wh-{short_name(name)}" for name in ("main", *pool_accounts(3)))
+    assert acting == {f"serviceAccount:acme-{name}@{domain}" for name in ("server", *own)}
     maps = [each.inputs.get("data", {}) for each in seen.all("kubernetes:core/v1:ConfigMap")]
     assert {f"acme-tde@{domain}"} == {m["tde_role_arn"] for m in maps if "tde_role_arn" in m}
 
@@ -275,7 +279,7 @@ def test_cert_manager_can_have_a_direct_identity() -> None:
 def test_the_collector_uses_only_its_folders_of_data_buckets() -> None:
     grants = deployed(SEPARATE).all("gcp:storage/bucketIAMMember:BucketIAMMember")
     own = [each.inputs for each in grants if "-collector@" in each.inputs["member"]]
-    assert len(own) == 4
+    assert len(own) == 2 * len(("shared", "main", *pool_accounts(3)))
     for grant in own:
         assert "-data" in grant["bucket"]
         assert ("condition" in grant) == (grant["role"] == "roles/storage.objectUser")

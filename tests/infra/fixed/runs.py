@@ -26,12 +26,13 @@ OUTPUTS = {
 }
 
 
-def deployed(config: AnyConfig) -> Run:
+def deployed(config: AnyConfig, before: Run | None = None) -> Run:
     create = support_of(config.cloud).onboard if config.is_onboarding else deploy
     gc.disable()  # collections and debug lines take half of a run's time
     try:
         with patch.object(pulumi.log, "debug", lambda *_, **__: None):
-            return run(lambda: create(config), lookups=LOOKUPS, outputs=OUTPUTS)
+            state = before.state if before else ()
+            return run(lambda: create(config), lookups=LOOKUPS, outputs=OUTPUTS, state=state)
     finally:
         gc.enable()
         gc.collect(0)

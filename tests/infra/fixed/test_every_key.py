@@ -71,7 +71,7 @@ def test_what_is_accepted_loses_no_data(cloud: str, name: str) -> None:
 def lossy(group: list[Change], document: Document, before: Run) -> Iterator[str]:
     """Halves a group until it has the changes that lose something."""
     config = parse(functools.reduce(lambda done, change: change.applied(done), group, document))
-    after = deployed(config)
+    after = deployed(config, before)
     assert refused_changes(after.state, config) == (), "a second `up` must be accepted"
     if found := list(losses(before, after)):
         halves = (group[::2], group[1::2]) if len(group) > 1 else ()

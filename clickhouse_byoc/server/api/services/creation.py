@@ -12,15 +12,18 @@ from clickhouse_byoc.contract.objects import draft_service
 from clickhouse_byoc.contract.stored_spec import (
     restored_warehouse_spec,
 )
+from clickhouse_byoc.errors import OperationError
 from clickhouse_byoc.operations.backups.backups import Backups, Source
 from clickhouse_byoc.operations.backups.origin import is_written_by
-from clickhouse_byoc.operations.cluster import BACKUP, WAREHOUSE
+from clickhouse_byoc.operations.cluster import BACKUP, WAREHOUSE, Cluster
+from clickhouse_byoc.operations.facts import find_facts
 from clickhouse_byoc.operations.services.creation import (
     CreatedService,
     ServiceCreation,
     ServiceRequest,
     service_spec,
 )
+from clickhouse_byoc.operations.warehouses.identities import find_deployment, free_identities
 from clickhouse_byoc.server.api.access import (
     OrganizationAccess,
     on_organization,
@@ -28,6 +31,7 @@ from clickhouse_byoc.server.api.access import (
 )
 from clickhouse_byoc.server.api.answers import services as answers
 from clickhouse_byoc.server.api.describing import describe
+from clickhouse_byoc.server.api.infrastructures import recorder
 from clickhouse_byoc.server.api.problems import ApiError, Problem
 from clickhouse_byoc.server.api.responses import success
 from clickhouse_byoc.server.api.services.bodies import (
@@ -41,16 +45,20 @@ from clickhouse_byoc.server.database.tables.infrastructure import (
 )
 from clickhouse_byoc.server.identity.permissions import UNNAMED_SERVICE, Permission, named_services
 from clickhouse_byoc.server.provisioning.runs.queue import takes_services
+from clickhouse_byoc.server.provisioning.stack_file import Changes
 from clickhouse_byoc.server.quotas import (
     largest_replicas,
     room_for_service,
 )
 from clickhouse_byoc.server.services.service_document import service_document
+from clickhouse_byoc.warehouses.identities import NONE_FREE, REMEDY
 
 UNKNOWN_ENCRYPTION = (
     "hasTransparentDataEncryption: The backup does not record whether its warehouse was encrypted,"
     " and that warehouse is gone. Set this field to true or false."
 )
+
+ADDED_IDENTITIES = 3
 
 router = APIRouter()
 
@@ -72,10 +80,31 @@ def create_service(
     request = request_for(access, infrastructure, asked)
     replicas = largest_replicas(draft_service(service_spec(request, "")))
     with room_for_service(access.plane, infrastructure, replicas, request.warehouse):
+        if request.warehouse is None:
+            provide_identity(access, infrastructure, cluster)
         created = ServiceCreation(cluster=cluster).create(request)
     service_id = uid_of(created.service)
     access.record("service_create", service_id=service_id, after={"name": asked.name})
     return success(access.request, created_document(infrastructure, created))
+
+
+def provide_identity(
+    access: OrganizationAccess, infrastructure: Infrastructure, cluster: Cluster
+) -> None:
+    """Starts a run that adds identities if the new warehouse would find none. It waits for them."""
+    deployment = find_deployment(cluster)
+    if not deployment.identities or (free := free_identities(cluster, deployment)) > 0:
+        return
+    if infrastructure.project is not None:
+        raise OperationError(NONE_FREE, REMEDY)
+    wanted = len(deployment.identities) - free + ADDED_IDENTITIES
+    access.plane.infrastructures.change(
+        access.organization_id,
+        infrastructure.id,
+        None,
+        Changes(spare_identities=wanted),
+        recorder(access, "byoc_infrastructure_update"),
+    )
 
 
 def created_document(
@@ -139,7 +168,8 @@ def request_for(
         origin = backups.find_origin(source, encrypted=encrypted)
         if not origin.knows_encryption and asked.has_transparent_data_encryption is None:
             raise ApiError(Problem.BAD_REQUEST, UNKNOWN_ENCRYPTION)
-        spec = restored_warehouse_spec(origin.warehouse) | {"restoreFrom": source.section()}
+        facts = find_facts(backups.cluster)
+        spec = restored_warehouse_spec(origin.warehouse, facts) | {"restoreFrom": source.section()}
     elif encrypted:
         spec = {"encryption": {}}
     if asked.release_channel is not None:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from urllib.parse import unquote
 
 from clickhouse_byoc.local.aws.iam.call_reading import Call
 from clickhouse_byoc.local.aws.iam.calls.facts import Context, Facts, names
@@ -48,6 +49,7 @@ TAGGING_OPERATIONS = names("ListTagsForResource TagResource UntagResource")
 OBJECT_ACTIONS = {
     "AbortMultipartUpload": "AbortMultipartUpload",
     "CompleteMultipartUpload": "PutObject",
+    "CopyObject": "PutObject",
     "CreateMultipartUpload": "PutObject",
     "DeleteObject": "DeleteObject",
     "GetObject": "GetObject",
@@ -57,6 +59,7 @@ OBJECT_ACTIONS = {
     "PutObject": "PutObject",
     "PutObjectTagging": "PutObjectTagging",
     "UploadPart": "PutObject",
+    "UploadPartCopy": "PutObject",
 }
 
 
@@ -74,6 +77,9 @@ def asks(call: Call, facts: Facts) -> Iterator[Ask]:
     if call.operation in OBJECT_ACTIONS:
         resource = f"{arn}/{call.params['Key']}"
         yield Ask(action=object_action(call), resource=resource, context=context)
+        if source := call.params.get("CopySource"):
+            original = f"arn:aws:s3:::{unquote(source.partition('?')[0]).lstrip('/')}"
+            yield Ask(action="s3:GetObject", resource=original, context=context)
     elif call.operation == "DeleteObjects":
         for item in call.params["Delete"]["Objects"]:
             suffix = "Version" if item.get("VersionId") else ""

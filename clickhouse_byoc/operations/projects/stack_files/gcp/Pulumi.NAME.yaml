@@ -43,9 +43,9 @@ config:
   # guarded: buckets with data survive `byoc destroy`. disposable: they go with the deployment.
   byoc:storage:
     removal: guarded
-    # Warehouses share a cloud identity, so the administrator of one can reach the data of all.
-    # To give a warehouse its own, list it before you create it:
-    # warehouseBuckets: [main]
+    # Each warehouse has its own cloud identity. These are for restores, and for warehouses
+    # that are not in this file:
+    # spareIdentities: 3
 
   byoc:labels:
     environment: NAME

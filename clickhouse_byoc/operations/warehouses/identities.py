@@ -1,0 +1,68 @@
+"""Tells whether a deployment has an identity for another warehouse, and which ones share one."""
+
+from clickhouse_byoc.contract.documents import ReadOnlyDocument
+from clickhouse_byoc.contract.model import Deployment, Warehouse
+from clickhouse_byoc.contract.names import NAMESPACE
+from clickhouse_byoc.contract.objects import deployment_from, requested_warehouse
+from clickhouse_byoc.contract.server_cloud import ServerCloud
+from clickhouse_byoc.contract.unreadable import parse_readable
+from clickhouse_byoc.contract.verification import copy_of, is_named_after
+from clickhouse_byoc.errors import OperationError
+from clickhouse_byoc.operations.cluster import CONFIG_MAP, WAREHOUSE, Cluster
+from clickhouse_byoc.operations.facts import find_facts
+from clickhouse_byoc.warehouses.identities import (
+    LEDGER,
+    NONE_FREE,
+    REMEDY,
+    awaits_identity,
+    count_free,
+    groups_that_share,
+)
+
+
+def find_deployment(cluster: Cluster) -> Deployment:
+    return deployment_from(find_facts(cluster), ServerCloud())
+
+
+def free_identities(cluster: Cluster, deployment: Deployment, namespace: str = NAMESPACE) -> int:
+    holders = (cluster.find(CONFIG_MAP, LEDGER, namespace) or {}).get("data") or {}
+    return count_free(deployment, holders, list_warehouses(cluster, namespace))
+
+
+def list_warehouses(cluster: Cluster, namespace: str = NAMESPACE) -> list[Warehouse]:
+    return list(parse_readable(requested_warehouse, cluster.list(WAREHOUSE, namespace)))
+
+
+def describe_identities(cluster: Cluster) -> list[str]:
+    """Returns a line for each identity that warehouses share, and one if none is free."""
+    deployment = find_deployment(cluster)
+    remedy = (
+        "To separate one, restore its backup into a new warehouse"
+        if deployment.identities
+        else "See what this cluster allows"
+    )
+    lines = [
+        f"{', '.join(names)} share one identity, so an administrator of one can reach the data of"
+        f" the others. {remedy}: docs/security.md#between-warehouses"
+        for names in groups_that_share(deployment, list_warehouses(cluster))
+    ]
+    is_full = deployment.identities and free_identities(cluster, deployment) < 1
+    return (
+        [*lines, f"{NONE_FREE} A new warehouse or a restore needs one. {REMEDY}"]
+        if is_full
+        else lines
+    )
+
+
+def refuse_without_identity(cluster: Cluster, document: ReadOnlyDocument) -> None:
+    """Raises OperationError if the new warehouse would wait. The controller has the last word."""
+    deployment, warehouse = find_deployment(cluster), requested_warehouse(document)
+    needs_one = awaits_identity(deployment, warehouse) and not warehouse.service_account
+    # The labels of `byoc verify` are added later.
+    is_scratch = is_named_after(warehouse.name.removesuffix(copy_of("")), warehouse.name)
+    if (
+        needs_one
+        and not is_scratch
+        and free_identities(cluster, deployment, warehouse.namespace) < 1
+    ):
+        raise OperationError(NONE_FREE, REMEDY)

@@ -1,0 +1,113 @@
+"""What commands and the API do about the pool of identities, on a genuine API server."""
+
+import json
+from collections.abc import Iterator
+
+import pytest
+import yaml
+from sqlalchemy import select
+
+from clickhouse_byoc.contract.names import (
+    FINALIZER,
+    IDENTITIES_FACT,
+    NAMESPACE,
+    WAREHOUSE_BUCKETS_FACT,
+)
+from clickhouse_byoc.contract.stored_spec import restored_warehouse_spec
+from clickhouse_byoc.errors import OperationError
+from clickhouse_byoc.operations.backups.backups import Backups, Source
+from clickhouse_byoc.operations.cluster import SERVICE, WAREHOUSE
+from clickhouse_byoc.operations.warehouses.identities import describe_identities
+from clickhouse_byoc.operations.warehouses.warehouses import Warehouses
+from clickhouse_byoc.server.database.tables.infrastructure import Infrastructure, Run
+from clickhouse_byoc.warehouses.identities import REMEDY
+from tests.deployment_facts import deployment_facts
+from tests.server.provisioning.infrastructures import STACK_FILE
+from tests.server.tasks.lake import Lake
+
+pytestmark = pytest.mark.cluster
+
+ACCOUNT = "byoc-servers-1"
+FACTS = {IDENTITIES_FACT: json.dumps([[ACCOUNT, "data", "backups"]])}
+
+
+@pytest.fixture
+def full(lake: Lake) -> Iterator[Lake]:
+    """The only identity is taken."""
+    lake.create(serviceAccount=ACCOUNT)
+    with deployment_facts(lake.cluster, FACTS):
+        yield lake
+
+
+def create_service(lake: Lake, name: str) -> dict:
+    body = {"name": name, "provider": "aws", "region": "eu-central-1", "ipAccessList": []}
+    return lake.api.client.post(f"{lake.api.organization}/services", json=body).json()
+
+
+def test_without_a_free_identity_every_way_is_refused_and_leaves_nothing(full: Lake) -> None:
+    full.add_backup("good")
+    backups = Backups(cluster=full.cluster)
+    for create in (
+        lambda: Warehouses(cluster=full.cluster).create("pond", {}),
+        lambda: backups.restore(Source(backup="good"), "pond", "pond"),
+    ):
+        with pytest.raises(OperationError) as refusal:
+            create()
+        assert refusal.value.remedy == REMEDY
+    assert "spareIdentities" in create_service(full, "pond")["error"]
+    assert (full.names(WAREHOUSE), full.names(SERVICE)) == ({"lake"}, {"shop", "side"})
+    assert REMEDY in describe_identities(full.cluster)[-1]
+    backups.drill(Source(backup="good"), "lake", "trial")
+    assert full.object("trial", WAREHOUSE)["spec"]["serviceAccount"] == ACCOUNT
+
+
+def test_the_control_plane_adds_identities_to_its_own_infrastructure(full: Lake) -> None:
+    database = full.api.plane.database
+    with database.write() as session:
+        infrastructure = session.scalars(select(Infrastructure)).one()
+        infrastructure.project, infrastructure.stack_file = None, STACK_FILE
+    assert create_service(full, "pond")["status"] == 200
+    with database.read() as session:
+        config = yaml.safe_load(session.scalars(select(Infrastructure.stack_file)).one())["config"]
+        assert config["byoc:storage"]["spareIdentities"] == 4
+        assert session.scalars(select(Run.operation)).all() == ["up"]
+    assert "pond" in full.names(WAREHOUSE)
+
+
+def test_warehouses_that_share_an_identity_are_named(full: Lake) -> None:
+    for name in ("old", "older"):
+        full.play.make(WAREHOUSE, name, {})
+        change = {"metadata": {"finalizers": [FINALIZER]}}
+        full.cluster.patch(WAREHOUSE, name, NAMESPACE, change)
+    assert describe_identities(full.cluster)[0].startswith("old, older share one identity")
+
+
+@pytest.mark.parametrize("account", [None, "byoc-servers-2", "clickhouse-server"])
+def test_an_identity_cannot_be_changed(full: Lake, account: str | None) -> None:
+    with pytest.raises(OperationError, match="selects where the data is"):
+        full.cluster.patch(WAREHOUSE, "lake", NAMESPACE, {"spec": {"serviceAccount": account}})
+
+
+def test_a_warehouse_that_has_run_cannot_get_an_identity(lake: Lake) -> None:
+    lake.create()
+    lake.report(WAREHOUSE, "lake", keeper={"founded": True})
+    with pytest.raises(OperationError, match="selects where the data is"):
+        lake.cluster.patch(WAREHOUSE, "lake", NAMESPACE, {"spec": {"serviceAccount": ACCOUNT}})
+
+
+LISTED = {"serviceAccount": "warehouse-a", "dataBucket": "a", "backup": {"bucket": {"name": "b"}}}
+PLACES = {
+    "shared": ({}, {}),
+    "from the pool": ({"serviceAccount": ACCOUNT}, {}),
+    "listed": (LISTED, {}),
+    "the user's account": ({"serviceAccount": "mine"}, {"serviceAccount": "mine"}),
+    "the user's bucket": (
+        {"dataBucket": "mine"},
+        {"dataBucket": "mine", "serviceAccount": "clickhouse-server"},
+    ),
+}
+
+
+@pytest.mark.parametrize(("original", "copy"), PLACES.values(), ids=PLACES)
+def test_a_restored_copy_keeps_only_a_place_that_the_user_chose(original: dict, copy: dict) -> None:
+    assert restored_warehouse_spec(original, FACTS | {WAREHOUSE_BUCKETS_FACT: "b"}) == copy
