@@ -10,7 +10,8 @@ from clickhouse_byoc.contract.separation import pool_accounts
 from clickhouse_byoc.infra.config import parse
 from clickhouse_byoc.infra.fixed.guard import refused_changes
 from tests.engine import Run
-from tests.infra.config.documents import GOOD, GOOD_GCP
+from tests.infra.config.documents import GOOD
+from tests.infra.config.gcp_documents import GOOD_GCP
 from tests.infra.fixed.azure_cases import STACK
 from tests.infra.fixed.runs import deployed
 
