@@ -31,6 +31,7 @@ READERS_OF_OTHER_KINDS = {
     "controller/kubernetes/cluster.py",
     "controller/kubernetes/replicas.py",
     "operations/bill.py",
+    "controller/kubernetes/identities.py",
     "controller/kubernetes/init_containers.py",
     "controller/kubernetes/lease.py",
     "controller/kubernetes/replica_documents.py",
