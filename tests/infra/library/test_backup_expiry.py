@@ -1,18 +1,24 @@
 """Each kind of deployment tells its controller when its buckets delete backups."""
 
+import json
+
 import pytest
 
 from clickhouse_byoc import kubernetes
 from clickhouse_byoc.contract.bucket_expiry import ExpiryDays, expiry_days_from
-from clickhouse_byoc.contract.names import FACTS
+from clickhouse_byoc.contract.names import FACTS, IDENTITIES_FACT
 from tests.infra.library.programs import deployment, run_program
 from tests.shapes.shapes import shape
 
 
-def expiry_days(seen) -> ExpiryDays:
+def facts_of(seen) -> dict[str, str]:
     config_maps = (each.inputs for each in seen.all("kubernetes:core/v1:ConfigMap"))
     [facts] = (each["data"] for each in config_maps if each["metadata"]["name"] == FACTS)
-    return expiry_days_from(facts)
+    return facts
+
+
+def expiry_days(seen) -> ExpiryDays:
+    return expiry_days_from(facts_of(seen))
 
 
 @pytest.mark.parametrize("example", ["trial", "gcp-least", "azure-trial"])
@@ -22,7 +28,8 @@ def test_a_cloud_names_the_days_of_all_its_backup_buckets(example: str) -> None:
     outputs = seen.component_outputs["byoc"]
     shared = outputs["buckets"]["backup"]
     own = outputs["warehouses"]["sales"].get("backup", {"bucket": {"name": shared}})
-    assert expiry_days(seen) == {shared: 45, own["bucket"]["name"]: 45}
+    pool = [backups for _, _, backups in json.loads(facts_of(seen)[IDENTITIES_FACT])]
+    assert expiry_days(seen) == dict.fromkeys([shared, own["bucket"]["name"], *pool], 45)
 
 
 @pytest.mark.parametrize(("days", "expected"), [(None, {}), (45, {"backups": 45})])
