@@ -1,5 +1,7 @@
 """Tells whether a deployment has an identity for another warehouse, and which ones share one."""
 
+from contextlib import suppress
+
 from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.contract.model import Deployment, Warehouse
 from clickhouse_byoc.contract.names import NAMESPACE
@@ -7,13 +9,14 @@ from clickhouse_byoc.contract.objects import deployment_from, requested_warehous
 from clickhouse_byoc.contract.server_cloud import ServerCloud
 from clickhouse_byoc.contract.unreadable import parse_readable
 from clickhouse_byoc.contract.verification import copy_of, is_named_after
-from clickhouse_byoc.errors import OperationError
+from clickhouse_byoc.errors import MissingPermissionError, OperationError
 from clickhouse_byoc.operations.cluster import CONFIG_MAP, WAREHOUSE, Cluster
 from clickhouse_byoc.operations.facts import find_facts
 from clickhouse_byoc.warehouses.identities import (
     LEDGER,
     NONE_FREE,
     REMEDY,
+    Holders,
     awaits_identity,
     count_free,
     groups_that_share,
@@ -25,7 +28,10 @@ def find_deployment(cluster: Cluster) -> Deployment:
 
 
 def free_identities(cluster: Cluster, deployment: Deployment, namespace: str = NAMESPACE) -> int:
-    holders = (cluster.find(CONFIG_MAP, LEDGER, namespace) or {}).get("data") or {}
+    """Returns an upper bound if the caller may not read the ledger."""
+    holders: Holders = {}
+    with suppress(MissingPermissionError):  # the controller still refuses what cannot be given
+        holders = (cluster.find(CONFIG_MAP, LEDGER, namespace) or {}).get("data") or {}
     return count_free(deployment, holders, list_warehouses(cluster, namespace))
 
 
@@ -56,7 +62,10 @@ def describe_identities(cluster: Cluster) -> list[str]:
 
 def refuse_without_identity(cluster: Cluster, document: ReadOnlyDocument) -> None:
     """Raises OperationError if the new warehouse would wait. The controller has the last word."""
-    deployment, warehouse = find_deployment(cluster), requested_warehouse(document)
+    try:
+        deployment, warehouse = find_deployment(cluster), requested_warehouse(document)
+    except MissingPermissionError:  # creating a warehouse needs no right to read the facts
+        return
     needs_one = awaits_identity(deployment, warehouse) and not warehouse.service_account
     # The labels of `byoc verify` are added later.
     is_scratch = is_named_after(warehouse.name.removesuffix(copy_of("")), warehouse.name)
