@@ -5,6 +5,7 @@ from collections.abc import Iterator
 
 import pytest
 import yaml
+from lightkube import Client
 from sqlalchemy import select
 
 from clickhouse_byoc.contract.names import (
@@ -22,6 +23,7 @@ from clickhouse_byoc.operations.warehouses.warehouses import Warehouses
 from clickhouse_byoc.server.database.tables.infrastructure import Infrastructure, Run
 from clickhouse_byoc.warehouses.identities import REMEDY
 from tests.deployment_facts import deployment_facts
+from tests.server.conftest import Api
 from tests.server.provisioning.infrastructures import STACK_FILE
 from tests.server.tasks.lake import Lake
 
@@ -61,13 +63,16 @@ def test_without_a_free_identity_every_way_is_refused_and_leaves_nothing(full: L
     assert full.object("trial", WAREHOUSE)["spec"]["serviceAccount"] == ACCOUNT
 
 
-def test_the_control_plane_adds_identities_to_its_own_infrastructure(full: Lake) -> None:
-    database = full.api.plane.database
-    with database.write() as session:
-        infrastructure = session.scalars(select(Infrastructure)).one()
-        infrastructure.project, infrastructure.stack_file = None, STACK_FILE
-    assert create_service(full, "pond")["status"] == 200
-    with database.read() as session:
+def test_the_control_plane_adds_identities_to_its_own_infrastructure(
+    cluster_api: Api, kube_client: Client
+) -> None:
+    cluster_api.add_infrastructure(project=None, stack_file=STACK_FILE)
+    full = Lake(cluster_api, kube_client)
+    full.create(serviceAccount=ACCOUNT)
+    with deployment_facts(full.cluster, FACTS):
+        answer = create_service(full, "pond")
+    assert answer["status"] == 200, answer
+    with cluster_api.plane.database.read() as session:
         config = yaml.safe_load(session.scalars(select(Infrastructure.stack_file)).one())["config"]
         assert config["byoc:storage"]["spareIdentities"] == 4
         assert session.scalars(select(Run.operation)).all() == ["up"]
