@@ -33,6 +33,11 @@ def scratch_volume(name: str, *, size_mib: int) -> dict[str, Any]:
     return {"name": name, "empty_dir": {"size_limit": f"{size_mib}Mi"}}
 
 
+def memory_volume(name: str) -> dict[str, Any]:
+    """An empty volume for a small secret, which never reaches the node's disk."""
+    return {"name": name, "empty_dir": {"medium": "Memory", "size_limit": "1Mi"}}
+
+
 def volume_claim(name: str, *, storage_class: str, size_gib: int) -> dict[str, Any]:
     return {
         "metadata": {"name": name},

@@ -27,8 +27,7 @@ from clickhouse_byoc.components.kubernetes.network_policies import (
 from clickhouse_byoc.components.kubernetes.rights import Right, grant
 from clickhouse_byoc.components.kubernetes.secrets import secret_data
 from clickhouse_byoc.components.kubernetes.tailscale.args import SubnetRouterArgs
-from clickhouse_byoc.components.kubernetes.tailscale.auth_key import joining_key
-from clickhouse_byoc.components.kubernetes.volumes import scratch_volume
+from clickhouse_byoc.components.kubernetes.volumes import memory_volume, scratch_volume
 from clickhouse_byoc.components.kubernetes.workload import Children, Workload
 from clickhouse_byoc.components.kubernetes.workloads import (
     create_deployment,
@@ -42,6 +41,8 @@ KEY_SECRET = "tailscale-auth"  # noqa: S105 - the name of a Secret, not its cont
 KEY = "authkey"
 STATE_SECRET = "tailscale-state"  # noqa: S105 - the name of a Secret, not its content
 SCRATCH = Mount(volume="tmp", path="/tmp", read_only=False)  # noqa: S108 - a path in the pod
+KEY_VOLUME, KEY_FOLDER = "key", "/run/tailnet-key"
+"""The login container completes the key, which may come from a Secret of the user's own."""
 
 # RBAC cannot limit the creation of Secrets to a name, so the stack creates an empty one.
 STATE_RIGHT = Right(
@@ -100,7 +101,7 @@ def create_key(children: Children, args: SubnetRouterArgs) -> tuple[pulumi.Resou
         k8s.core.v1.Secret(
             f"{children.prefix}-{KEY_SECRET}",
             metadata=metadata(args.deployment, KEY_SECRET, APP, namespace=Namespace.TAILSCALE),
-            data=secret_data({KEY: pulumi.Output.secret(args.auth_key).apply(joining_key)}),
+            data=secret_data({KEY: pulumi.Output.secret(args.auth_key)}),
             opts=children.options(),
         ),
     )
@@ -118,7 +119,7 @@ def router_workload(args: SubnetRouterArgs) -> Workload:
         init_containers=(login_container(args),),
         containers=(router_container(args),),
         config=() if args.auth_key is None else (pulumi.Output.secret(args.auth_key),),
-        volumes=(scratch_volume(SCRATCH.volume, size_mib=64),),
+        volumes=(scratch_volume(SCRATCH.volume, size_mib=64), memory_volume(KEY_VOLUME)),
         calls_api=True,
         awaited=args.await_workloads,
     )
@@ -131,21 +132,19 @@ def login_container(args: SubnetRouterArgs) -> Container:
         command=("python", "-m", "control.controller.tailnet_login"),
         args=(
             f"--secret={STATE_SECRET}",
+            f"--key-file={KEY_FOLDER}/{KEY}",
             f"--tags={','.join(args.tags)}",
             f"--server={(args.login_server or '').rstrip('/')}",
             *(["--flow-logs"] if args.flow_logs else []),
         ),
-        secret_env=key_variable(args),
+        secret_env={"TS_AUTHKEY": SecretKey(secret=args.existing_secret or KEY_SECRET, key=KEY)},
         compute=Compute(cpu="50m", cpu_limit="1", memory="192Mi"),
+        mounts=(Mount(volume=KEY_VOLUME, path=KEY_FOLDER, read_only=False),),
     )
 
 
-def key_variable(args: SubnetRouterArgs) -> dict[str, SecretKey]:
-    return {"TS_AUTHKEY": SecretKey(secret=args.existing_secret or KEY_SECRET, key=KEY)}
-
-
 def router_container(args: SubnetRouterArgs) -> Container:
-    tags = f"--advertise-tags={','.join(args.tags)}" if args.tags else ""
+    tags = f" --advertise-tags={','.join(args.tags)}" if args.tags else ""
     server = f" --login-server={args.login_server.rstrip('/')}" if args.login_server else ""
     return Container(
         name=APP,
@@ -158,15 +157,14 @@ def router_container(args: SubnetRouterArgs) -> Container:
             "TS_ACCEPT_DNS": "false",
             "TS_AUTH_ONCE": "true",
             "TS_KUBE_SECRET": STATE_SECRET,
-            "TS_EXTRA_ARGS": f"{tags}{server}".strip(),
+            "TS_EXTRA_ARGS": f"--auth-key=file:{KEY_FOLDER}/{KEY}{tags}{server}",
             "TS_SOCKET": f"{SCRATCH.path}/tailscaled.sock",
             "TS_LOCAL_ADDR_PORT": f"$(LISTEN_ADDRESS):{LOCAL_PORT}",
             "TS_ENABLE_HEALTH_CHECK": "true",
             **({} if args.flow_logs else {"TS_NO_LOGS_NO_SUPPORT": "true"}),
         },
-        secret_env=key_variable(args),
         compute=Compute(cpu="50m", cpu_limit="1", memory="192Mi"),
         ports={"local": LOCAL_PORT},
-        mounts=(SCRATCH,),
+        mounts=(SCRATCH, Mount(volume=KEY_VOLUME, path=KEY_FOLDER)),
         readiness=Probe(path="/healthz", port="local"),
     )

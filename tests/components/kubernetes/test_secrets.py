@@ -29,7 +29,7 @@ def test_a_secret_is_in_one_secret_object_and_marked(secret):
 
 def test_programs_get_secrets_by_reference():
     router = found(everything(), "Deployment", "tailscale")
-    (container,) = router["spec"]["template"]["spec"]["containers"]
+    (container,) = router["spec"]["template"]["spec"]["initContainers"]
     env = {entry["name"]: entry for entry in container["env"]}
     assert env["TS_AUTHKEY"]["valueFrom"]["secretKeyRef"] == {
         "name": "tailscale-auth",
