@@ -8,6 +8,7 @@ config:
   byoc:cluster:
     context: local
     storageClass: standard
+    acceptOpenKeeper: true # the process kubelet enforces no network policies
     networks: [127.0.0.0/8, 10.0.0.0/8, 172.16.0.0/12]
     dnsCidrs: [127.0.0.0/8] # the process kubelet answers for DNS
     workloadNodes:

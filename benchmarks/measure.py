@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import resource
 import statistics
 import subprocess
 import sys
@@ -19,6 +20,8 @@ class Timing:
 
     name: str
     runs_s: tuple[float, ...]
+    cpu_s: tuple[float, ...] = ()
+    """Of the child processes of each run. It depends less on the machine's other work."""
 
     @property
     def median_s(self) -> float:
@@ -32,13 +35,20 @@ class Timing:
 def in_turn(subjects: Mapping[str, Run], *, runs: int, warm_ups: int = 1) -> list[Timing]:
     """Times the subjects A B A B ..., so that changing load on the machine affects them equally."""
     times: dict[str, list[float]] = {name: [] for name in subjects}
+    cpu: dict[str, list[float]] = {name: [] for name in subjects}
     for round_number in range(warm_ups + runs):
         for name, run in subjects.items():
-            started_s = time.perf_counter()
+            started_s, used_s = time.perf_counter(), cpu_of_children_s()
             run()
             if round_number >= warm_ups:
                 times[name].append(time.perf_counter() - started_s)
-    return [Timing(name=name, runs_s=tuple(values)) for name, values in times.items()]
+                cpu[name].append(cpu_of_children_s() - used_s)
+    return [Timing(name=name, runs_s=tuple(times[name]), cpu_s=tuple(cpu[name])) for name in times]
+
+
+def cpu_of_children_s() -> float:
+    used = resource.getrusage(resource.RUSAGE_CHILDREN)
+    return used.ru_utime + used.ru_stime
 
 
 def command(argv: Sequence[str], *, folder: Path, env: Mapping[str, str]) -> Run:
@@ -52,6 +62,11 @@ def command(argv: Sequence[str], *, folder: Path, env: Mapping[str, str]) -> Run
             sys.exit(f"{' '.join(argv)} failed:\n{done.stdout}\n{done.stderr}")
 
     return run
+
+
+def report_cpu_ratio(subject: Timing, baseline: Timing) -> None:
+    on, off = statistics.median(subject.cpu_s), statistics.median(baseline.cpu_s)
+    print(f"CPU of all processes {on:.2f} and {off:.2f} s, ratio {on / off:.2f}")
 
 
 def report_ratio(subject: Timing, baseline: Timing, *, goal: float) -> None:

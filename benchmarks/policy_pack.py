@@ -6,15 +6,13 @@ It brings its own AWS: the local cloud need not be up.
 from __future__ import annotations
 
 import argparse
-import resource
-import statistics
 import sys
 import tempfile
 from pathlib import Path
 
 import yaml
 
-from benchmarks.measure import Run, command, in_turn, report_ratio
+from benchmarks.measure import command, in_turn, report_cpu_ratio, report_ratio
 from benchmarks.stack_env import ROOT
 from tests.local.aws.cloud import LocalAws, started_local_aws
 from tests.local.plugins.aws_project import aws_project
@@ -40,31 +38,13 @@ def main() -> None:
         env = project.environment()
         preview = [str(project.cli), "preview", "--stack", STACK, "--non-interactive"]
         checked = [*preview, "--policy-pack", str(ROOT / "policies")]
-        spent_s: dict[str, list[float]] = {WITH: [], WITHOUT: []}
         runs = {
-            name: with_cpu_time(command(argv, folder=project.folder, env=env), spent_s[name])
+            name: command(argv, folder=project.folder, env=env)
             for name, argv in ((WITH, checked), (WITHOUT, preview))
         }
         subject, baseline = in_turn(runs, runs=given.runs, warm_ups=given.warm_ups)
         report_ratio(subject, baseline, goal=GOAL)
-        on, off = (statistics.median(spent_s[name][given.warm_ups :]) for name in (WITH, WITHOUT))
-        print(f"CPU of all processes {on:.2f} and {off:.2f} s, ratio {on / off:.2f}")
-
-
-def with_cpu_time(run: Run, spent_s: list[float]) -> Run:
-    """Wraps `run` to record its CPU time too, which depends less on the machine's other work."""
-
-    def run_and_count() -> None:
-        before_s = used_s()
-        run()
-        spent_s.append(used_s() - before_s)
-
-    return run_and_count
-
-
-def used_s() -> float:
-    used = resource.getrusage(resource.RUSAGE_CHILDREN)
-    return used.ru_utime + used.ru_stime
+        report_cpu_ratio(subject, baseline)
 
 
 def example(folder: Path, aws: LocalAws) -> Project:

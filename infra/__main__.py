@@ -27,6 +27,7 @@ async def create() -> None:
     from clickhouse_byoc.infra.fixed.guard import refused_changes
     from clickhouse_byoc.infra.fixed.own_state import find_own_state
     from clickhouse_byoc.infra.images.outdated import require_current_image
+    from clickhouse_byoc.infra.open_internet import refuse_open_database
 
     try:
         config = load()
@@ -40,7 +41,8 @@ async def create() -> None:
             treat_missing_outputs_as_unknown()
             await deploy(support.config_for_removal(config))
         else:
-            if not is_removal():  # a deployment that is deleted needs no new image
+            if not is_removal():  # a deployment that is deleted needs no new image, and may be open
+                refuse_open_database(config)
                 require_current_image(config)
             await deploy(config)
     except (ConfigError, ComponentError) as error:

@@ -105,7 +105,7 @@ def load(file: Path, rules: Mapping[str, Row]) -> Settings:
         document = read_json(file)
     except FileError as error:
         raise SettingsError(f"{file}: {error}.") from error
-    problems = list(_problems(document, rules))
+    problems = list(find_problems(document, rules))
     if problems:
         raise SettingsError("\n".join([f"{file} is not valid:", *problems]))
     return parse(document)
@@ -137,7 +137,7 @@ def _last_day(until: str) -> date:
     return date.max if until == NEVER else date.fromisoformat(until)
 
 
-def _problems(document: Any, rules: Mapping[str, Row]) -> Iterator[str]:
+def find_problems(document: Any, rules: Mapping[str, Row]) -> Iterator[str]:
     document = without_nulls(document)
     if wrong := list(_shape_problems(document)):
         yield from wrong

@@ -80,6 +80,7 @@ jobs:
         timeout-minutes: 80
         run: |
           .venv/bin/byoc preflight --stack "$BYOC_STACK"
+          sed -E 's/"(gcp-|azure-)?trial"/"acceptance"/' clickhouse_byoc/operations/projects/template/policies/config.json > policies/config.json
           .venv/bin/byoc up --yes
       - name: Verify
         timeout-minutes: 50

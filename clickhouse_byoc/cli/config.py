@@ -65,6 +65,7 @@ def check(
     from clickhouse_byoc.components.aws.eks_releases import today
     from clickhouse_byoc.infra.config.file_problems import check_file
     from clickhouse_byoc.infra.config.notes import notes
+    from clickhouse_byoc.infra.open_internet import find_open_database
 
     if stack and stack_option:
         raise typer.BadParameter("name the stack either as an argument or with --stack")
@@ -74,9 +75,12 @@ def check(
             failed = True
             typer.echo(found, err=True)
             continue
-        typer.echo(f"{path.name}: ok")
         document, config = found
-        for words in (*document.warnings(), *notes(config, today())):
+        refusals = list(find_open_database(config))
+        failed = failed or bool(refusals)
+        if not refusals:
+            typer.echo(f"{path.name}: ok")
+        for words in (*refusals, *document.warnings(), *notes(config, today())):
             typer.echo(f"{path.name}: {words}", err=True)
     if failed:
         raise typer.Exit(EXIT_BAD_USAGE)

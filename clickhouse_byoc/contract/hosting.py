@@ -15,6 +15,7 @@ BUCKET_FOLDER = "/etc/bucket-access"
 AUTHORITY_FILE = "ca.crt"
 VERIFIED, POLICIES_ENFORCED = "verified", "networkPoliciesEnforced"
 """The ConfigMap in the system namespace in which `byoc verify` records a result, and its key."""
+VERIFY_POLICIES = "`byoc verify --only inbound-policy --only outbound-policy`"
 TRIAL_DIVISOR = 8
 TRIAL_WARNING = (
     "This is a trial: pods request an eighth of the CPU and memory that they may use. A large query"

@@ -140,6 +140,7 @@ class EndpointsArgsDict(TypedDict, total=False):
     public_source_ranges: Sequence[str | IPv4Network]
     private: bool
     private_source_ranges: Sequence[str | IPv4Network]
+    open_to_internet: bool
     mysql: bool
     certificate_email: pulumi.Input[str] | None
     acme_server: str

@@ -39,6 +39,7 @@ class ClusterArgsDict(TypedDict, total=False):
     api_server_port: int
     dns_cidrs: Sequence[str | IPv4Network]
     pod_cidr: str | IPv4Network | None
+    accept_open_keeper: bool
     verify_kubelets: bool
 
 
@@ -64,6 +65,7 @@ class EndpointsArgsDict(TypedDict, total=False):
     public_source_ranges: Sequence[str | IPv4Network]
     private: bool
     private_source_ranges: Sequence[str | IPv4Network]
+    open_to_internet: bool
     mysql: bool
     cluster_issuer: str | None
     service_type: Literal["LoadBalancer", "NodePort", "ClusterIP"]

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ipaddress
+import json
 from datetime import timedelta
 from pathlib import Path
 from typing import Annotated, Any, Literal, Self
@@ -146,6 +147,9 @@ class Provisioning(Section):
     {account} are replaced."""
     cloud_defaults: dict[str, dict[str, Any]] = {}
     """The same for one cloud, in place of `defaults`. For example `gcp: {endpoints: {...}}`."""
+    policies: dict[str, Any] = {}
+    """Levels, parameters and exemptions of the policies that check each change, as in a project's
+    policies/config.json. In exemptions, write `*` for the stack."""
     operators: tuple[str, ...] = ()
     """The operator's principals that get access to Google Cloud projects, such as
     serviceAccount:deployer@operator-project.iam.gserviceaccount.com. None: the server's own
@@ -160,6 +164,17 @@ class Provisioning(Section):
     larger."""
     attempts: int = Field(default=3, ge=1)
     """After a crash. A run that fails on its own is not repeated."""
+
+    @field_validator("policies")
+    @classmethod
+    def are_policy_settings(cls, policies: dict[str, Any]) -> dict[str, Any]:
+        from clickhouse_byoc.policies.catalog import all_rules
+        from clickhouse_byoc.policies.settings import find_problems
+
+        document: dict[str, Any] = json.loads(json.dumps(policies, default=str))  # YAML has dates
+        if problems := list(find_problems(document, {rule.name: rule for rule in all_rules()})):
+            raise ValueError("; ".join(problems))
+        return document
 
     def defaults_of(self, cloud: str) -> dict[str, Any]:
         return self.cloud_defaults.get(cloud, self.defaults)

@@ -5,6 +5,7 @@ config:
   byoc:cluster:
     context: kind-kind
     storageClass: standard
+    acceptOpenKeeper: true # whether kind enforces network policies depends on your kernel
     verifyKubelets: false # those of kind sign their own certificates
   byoc:storage:
     endpoint: http://seaweedfs.storage.svc:8333

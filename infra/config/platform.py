@@ -129,6 +129,11 @@ class SharedEndpointsConfig(Section):
     private_source_ranges: tuple[Cidr, ...] = Field(
         (), description="Additional networks that may connect to the private load balancer"
     )
+    open_to_internet: bool = Field(
+        False,
+        description="Accept source ranges that admit the whole internet, such as 0.0.0.0/0. The"
+        " policies also need an exemption",
+    )
     mysql: bool = Field(
         False,
         description="Add port 3306 to the load balancers, so that services can turn on the MySQL"

@@ -15,7 +15,7 @@ def config_for_removal(config: GcpStackConfig) -> GcpStackConfig:
         field="byoc:cluster.deletionProtection",
         held="true",
         wrong="makes Pulumi refuse to delete the cluster",
-        right="Set it to false and run `byoc up` first",
+        right="Set it to false and run `byoc up --no-policies` first",
     )
     raise ConfigError(config.name, (problem,))
 

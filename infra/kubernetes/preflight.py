@@ -17,6 +17,7 @@ from clickhouse_byoc.infra.images.deployed import images_of
 from clickhouse_byoc.infra.kubernetes import limits, nodes
 from clickhouse_byoc.infra.kubernetes.api import Api, open_api
 from clickhouse_byoc.infra.kubernetes.buckets import bucket_results
+from clickhouse_byoc.infra.kubernetes.enforcement import enforcement_result
 from clickhouse_byoc.infra.kubernetes.network_checks import k3s_balancer_results, network_results
 from clickhouse_byoc.infra.kubernetes.owner_secrets import read_secrets
 from clickhouse_byoc.infra.kubernetes.ownership import conflict, find_existing, shared_names
@@ -134,6 +135,9 @@ class Checker:
         yield from network_results(self.api, self.config.cluster, self.all_nodes)
         yield from k3s_balancer_results(self.config.endpoints, self.all_nodes)
 
+    def enforcement(self) -> Iterator[CheckResult]:
+        yield enforcement_result(self.api, self.config.cluster)
+
     def buckets(self) -> Iterator[CheckResult]:
         access = read_secrets(self.api, self.config, self.project).buckets
         return bucket_results(access, self.config.storage.buckets, self.environment, writes=True)
@@ -188,6 +192,7 @@ CHECKS: tuple[tuple[str, Group, Step], ...] = (
     ("Zones", Group.CLUSTER, Checker.zones),
     ("Room on the nodes", Group.CLUSTER, Checker.room),
     ("Network policies", Group.NETWORK, Checker.network),
+    ("Enforcement of network policies", Group.NETWORK, Checker.enforcement),
     ("Secrets and buckets", Group.STORAGE, Checker.buckets),
     ("Role for the buckets", Group.IAM, Checker.role),
     ("Certificate issuer", Group.NETWORK, Checker.issuer),
@@ -197,7 +202,7 @@ BEFORE_UP: tuple[Step, ...] = (
     *(Checker.version, Checker.storage_class, Checker.network),
     *(Checker.buckets, Checker.issuer, Checker.control_image),
 )
-"""The program itself refuses to take over objects."""
+"""The program itself refuses to take over objects, and to leave Keeper open."""
 
 
 def run_checks(config: KubernetesStackConfig, environment: Environment) -> list[AccountCheck]:

@@ -25,12 +25,15 @@ from clickhouse_byoc.infra.kubernetes.connection import (
     cluster_identifier,
     connection_for,
 )
+from clickhouse_byoc.infra.kubernetes.enforcement import enforcement_result
 from clickhouse_byoc.infra.kubernetes.fixed import CLUSTER, fixed_values
 from clickhouse_byoc.infra.kubernetes.owner_secrets import OwnerSecrets, read_secrets
 from clickhouse_byoc.infra.kubernetes.ownership import conflict, find_existing
 from clickhouse_byoc.infra.kubernetes_provider import kubernetes_provider
 from clickhouse_byoc.infra.log_store import all_warehouses
 from clickhouse_byoc.infra.nesting import nested_name
+from clickhouse_byoc.infra.operation import is_removal
+from clickhouse_byoc.infra.preflight.account_check import Outcome
 from clickhouse_byoc.infra.registered import Registered
 from clickhouse_byoc.infra.warehouses import create_warehouses
 
@@ -136,6 +139,10 @@ def inspect_cluster(config: KubernetesStackConfig, recorded: str | None) -> Insp
             )
         if refusal := conflict(list(find_existing(api)), config.name if recorded else None):
             raise InvalidRequestError(f"byoc:cluster.context: {refusal[0]}.", f"{refusal[1]}.")
+        if not config.cluster.accept_open_keeper and not is_removal():
+            result = enforcement_result(api, config.cluster)
+            if result.outcome is not Outcome.OK:
+                raise InvalidRequestError(f"Network policies: {result.found}.", f"{result.remedy}.")
         secrets = read_secrets(api, config, Path(pulumi.get_root_directory()))
     connection = connection_for(context, os.environ)
     return Inspection(connection=connection, identifier=identifier, secrets=secrets)

@@ -19,6 +19,7 @@ from clickhouse_byoc.infra.library.errors import ArgumentError, python_words
 from clickhouse_byoc.infra.library.late_checks import check_before_registration
 from clickhouse_byoc.infra.library.warehouse_list import WarehouseList
 from clickhouse_byoc.infra.nesting import SEPARATOR, deployment_type
+from clickhouse_byoc.infra.open_internet import refuse_open_database
 from clickhouse_byoc.infra.registered import Registered
 from clickhouse_byoc.infra.tailscale_key import find_auth_key
 
@@ -62,6 +63,7 @@ class BaseDeployment(pulumi.ComponentResource, ABC):
         arguments = self._read(name, args)
         config = arguments.parse()
         try:
+            refuse_open_database(config)
             require_current_image(config)
             config = arguments.with_outputs(config)
             auth_key = find_auth_key(config.tailscale, Path(pulumi.get_root_directory()))

@@ -37,13 +37,13 @@ def books(project: Project) -> set[str]:
 
 
 def test_the_life_of_a_deployment(project: Project, byoc: Byoc, terminal: None) -> None:
-    declined = byoc("up", typed="n\n")
+    declined = byoc("up", "--no-policies", typed="n\n")
     assert (declined.code, books(project)) == (1, set())
     assert "  + network     shelf:index:Book network-vpc" in declined.out
     assert "Apply these changes to test? [y/N]" in declined.err
     assert "Nothing was changed" in declined.err
 
-    built = byoc("up", "--yes", "--json").ok()
+    built = byoc("up", "--no-policies", "--yes", "--json").ok()
     assert books(project) == {"access-role", "network-vpc", "network-subnet"}
     assert "network: 3 created in " in built.err
     summary = json.loads(built.out)
@@ -52,7 +52,7 @@ def test_the_life_of_a_deployment(project: Project, byoc: Byoc, terminal: None) 
     assert summary["outputs"] == {"bucket": "acme-data", "kubeconfig": "[secret]"}
 
     set_step(project, "second")
-    changed = byoc("up", typed="y\n").ok()
+    changed = byoc("up", "--no-policies", typed="y\n").ok()
     assert "  ~ access      shelf:index:Book access-role  (labels)" in changed.out
     assert "test: 1 updated, 4 unchanged in " in changed.out
     assert "bucket      acme-data\nkubeconfig  [secret]" in changed.out
@@ -85,12 +85,12 @@ def test_the_life_of_a_deployment(project: Project, byoc: Byoc, terminal: None) 
 def test_a_deployment_under_an_access_role_is_destroyed_by_its_program(
     project: Project, byoc: Byoc
 ) -> None:
-    byoc("up", "--yes").ok()
+    byoc("up", "--no-policies", "--yes").ok()
     project.write(TELLING)
     byoc("destroy", "--yes").ok()
     told = project.folder / "told"
     assert not told.exists(), "without an access role the state alone is asked"
-    byoc("up", "--yes").ok()
+    byoc("up", "--no-policies", "--yes").ok()
     told.unlink()
     file = project.folder / f"Pulumi.{STACK}.yaml"
     document = yaml.safe_load(file.read_text())
@@ -110,7 +110,7 @@ TELLING = """
 
 def test_a_failure_names_what_failed_and_what_to_do_next(project: Project, byoc: Byoc) -> None:
     set_step(project, "refused")
-    answer = byoc("up", "--yes", "--json")
+    answer = byoc("up", "--no-policies", "--yes", "--json")
     assert answer.code == 1
     assert "error: up of test failed after" in answer.err
     place = "  cluster: shelf:index:Book cluster-nodes\n    the shelf does not take refused books"
@@ -126,7 +126,7 @@ def test_a_failure_names_what_failed_and_what_to_do_next(project: Project, byoc:
 
 def test_an_error_of_the_program_is_shown_and_nothing_changed(project: Project, byoc: Byoc) -> None:
     set_step(project, "broken")
-    broken = byoc("preview")
+    broken = byoc("preview", "--no-policies")
     assert broken.code == 1
     assert "ValueError: no such zone" in broken.err
     assert "Nothing was changed" in broken.err
@@ -148,7 +148,7 @@ def test_status_without_a_name_shows_the_selected_or_only_stack(
         document = json.loads(byoc("status", "--json").ok().out)
         return document["stack"], document["resources"] > 0
 
-    byoc("up", "--yes").ok()
+    byoc("up", "--no-policies", "--yes").ok()
     assert shown() == (STACK, True)
     project.run("stack", "unselect").check()
     assert shown() == (STACK, True)
@@ -168,12 +168,12 @@ def test_the_lock_of_a_killed_engine_is_released(project: Project, byoc: Byoc) -
         "timestamp": "2026-01-01T00:00:00Z",
     }
     lock.write_text(json.dumps(held))
-    answer = byoc("up", "--yes").ok()
+    answer = byoc("up", "--no-policies", "--yes").ok()
     assert "was killed" in answer.err
     assert not lock.exists()
 
     lock.write_text(json.dumps(held | {"hostname": "another-machine"}))
-    refused = byoc("up", "--yes")
+    refused = byoc("up", "--no-policies", "--yes")
     assert refused.code == 1
     assert "on another-machine since" in refused.err
     assert "pulumi cancel --stack test" in refused.err
@@ -214,7 +214,7 @@ def started(project: Project) -> subprocess.Popen[bytes]:
         "from clickhouse_byoc.cli import main; import sys;"
         f" sys.path.append({str(Path(__file__).parents[2])!r}); import pytest;"
         " from tests.cli.no_program import no_program; no_program(pytest.MonkeyPatch());"
-        " sys.argv = ['byoc', 'up', '--yes']; main.main()"
+        " sys.argv = ['byoc', 'up', '--no-policies', '--yes']; main.main()"
     )
     with (project.folder / "said").open("wb") as out:
         return subprocess.Popen(

@@ -58,32 +58,32 @@ def sees(monkeypatch: pytest.MonkeyPatch, *sights: LookupResult) -> None:
 def test_what_was_made_is_taken_in_and_not_made_twice(
     project: Project, byoc: Byoc, terminal: None, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    byoc("up", "--yes").ok()
+    byoc("up", "--no-policies", "--yes").ok()
     id_ = forget(project, "network-vpc")
     shelf = sorted((project.folder / "shelf").iterdir())
     before = project.state_file.read_text()
 
-    unknown = byoc("up", "--yes")
+    unknown = byoc("up", "--no-policies", "--yes")
     assert unknown.code == 1
     assert "shelf:index:Book network-vpc: could not be checked" in unknown.err
     assert "pulumi refresh --clear-pending-creates --stack test" in unknown.err
 
     sees(monkeypatch, LookupResult(fate=LookupStatus.THERE, id=id_))
-    declined = byoc("up", typed="n\n")
+    declined = byoc("up", "--no-policies", typed="n\n")
     assert declined.code == 1
     assert f"shelf:index:Book network-vpc: exists as {id_}" in declined.err
     assert project.state_file.read_text() == before
 
-    taken = byoc("up", "--yes").ok()
+    taken = byoc("up", "--no-policies", "--yes").ok()
     assert "test: 5 unchanged in " in taken.out
     assert sorted((project.folder / "shelf").iterdir()) == shelf
-    assert "killed" not in byoc("up", "--yes").ok().err
+    assert "killed" not in byoc("up", "--no-policies", "--yes").ok().err
 
 
 def test_a_destroy_takes_with_it_what_was_made(
     project: Project, byoc: Byoc, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    byoc("up", "--yes").ok()
+    byoc("up", "--no-policies", "--yes").ok()
     sees(monkeypatch, LookupResult(fate=LookupStatus.THERE, id=forget(project, "network-vpc")))
     byoc("destroy", "--yes").ok()
     assert list((project.folder / "shelf").iterdir()) == []
@@ -98,14 +98,14 @@ def test_what_was_made_and_never_answered_is_taken_in_and_gone_on_with(
         monkeypatch,
         LookupResult(fate=LookupStatus.SEVERAL, why="lost-1, lost-2: delete all but one"),
     )
-    refused = byoc("up", "--yes")
+    refused = byoc("up", "--no-policies", "--yes")
     assert refused.code == 1
     assert "there are several candidates (lost-1, lost-2: delete all but one)" in refused.err
     assert "stands on the shelf already" not in refused.err
 
     why = "lost-1 is of deployment other"
     sees(monkeypatch, LookupResult(fate=LookupStatus.FOREIGN, id="lost-1", why=why), THERE)
-    told = byoc("up", "--yes").ok().err
+    told = byoc("up", "--no-policies", "--yes").ok().err
     before, _, after = told.partition("shelf:index:Book cluster-nodes: exists as lost-1")
     assert "The last deployment did not finish." in before
     assert f"its name is taken by a resource that is not part of this deployment ({why})" in before

@@ -39,6 +39,11 @@ def fill_in(file: Path) -> None:
     file.write_text(yaml.safe_dump(document, sort_keys=False))
 
 
+def exempt_trial(file: Path, stack: str) -> None:
+    """As docs/policy-settings.md says for disposable buckets."""
+    file.write_text(file.read_text().replace('"stack": "trial"', f'"stack": "{stack}"'))
+
+
 def approve_registry(file: Path, address: str) -> None:
     """ECR is approved by default, but not the registry in its place."""
     document = json.loads(file.read_text())

@@ -21,7 +21,7 @@ from clickhouse_byoc.local.instance import find_instance, write_atomically
 from tests.infra.images.base_image import base
 from tests.infra.images.registry_server import registry
 from tests.package import workstation
-from tests.package.first_project import HERE, approve_registry, fill_in, replaced
+from tests.package.first_project import HERE, approve_registry, exempt_trial, fill_in, replaced
 from tests.package.installation import (
     add_folders_with_our_names,
     checkout,
@@ -125,6 +125,7 @@ def test_the_page_leads_to_a_query_and_back(
     require_the_same_product(project, checkout, wheel, reader)
     add_folders_with_our_names(project)
     fill_in(project / "Pulumi.acme.yaml")
+    exempt_trial(project / "policies" / "config.json", "acme")
     approve_registry(project / "policies" / "config.json", address)
     shell.type(*check)
     assert "byoc-bucket-protected" in shell.type("byoc policy list")

@@ -12,7 +12,8 @@ from clickhouse_byoc.components.kubernetes.release import VERSION
 from clickhouse_byoc.policies.catalog import all_rules
 from clickhouse_byoc.policies.checking import check_stack
 from clickhouse_byoc.policies.rule import Stack
-from clickhouse_byoc.policies.settings import Level
+from clickhouse_byoc.policies.settings import FILE, Level, Settings, find_file, load
+from clickhouse_byoc.server.provisioning.policy_settings import write_policies
 from tests.engine import Run, run
 from tests.infra.fixed import runs
 from tests.infra.library import programs
@@ -26,21 +27,11 @@ ROOT = Path(__file__).parents[2]
 FILES = {
     file.name.split(".")[1]: file
     for file in (*ROOT.glob("Pulumi.*.yaml"), *ROOT.glob("examples/Pulumi.*.yaml"))
-}
+} | {"kind": ROOT / "examples" / "kind" / "Pulumi.trial.yaml"}
 LOOKUPS = programs.LOOKUPS | runs.LOOKUPS
 OUTPUTS = runs.OUTPUTS | {"aws:route53/zone:Zone": {"zoneId": "Z0123456789ABC"}}
-ON_PURPOSE = {
-    "trial": {
-        "aws-vpc-flow-logs", "byoc-backup-bucket-versioned", "byoc-bucket-force-destroy",
-        "byoc-bucket-protected", "byoc-private-subnet-size",
-    },
-    "gcp-trial": {"byoc-bucket-protected", "gcp-bucket-force-destroy", "gcp-gke-protected"},
-    "azure-trial": {"byoc-bucket-protected"},
-    "aws-own-resources": {"aws-vpc-flow-logs"},
-    "many-pools": {"byoc-node-groups-over-zones"},
-    "gcp-many-pools": {"gcp-gke-over-zones"},
-}  # fmt: skip
-"""These examples show disposable storage, a VPC without flow logs, or a pool in one zone."""
+ON_PURPOSE = {"aws-own-resources": {"aws-vpc-flow-logs"}}
+"""This example of the library brings a VPC of its own, without flow logs."""
 
 
 @pytest.mark.parametrize(
@@ -50,9 +41,11 @@ def test_only_bad_changes_are_stopped(cloud: str, name: str) -> None:
     check_change(cloud, name)
 
 
-def refused(seen: Run, name: str) -> set[str]:
+def refused(seen: Run, name: str, settings: Settings | None = None) -> set[str]:
     stack = Stack(resources=tuple(resources_of(seen)))
-    report = check_stack(all_rules(), stack, new_settings(), stack_name=name, today=TODAY)
+    report = check_stack(
+        all_rules(), stack, settings or new_settings(), stack_name=name, today=TODAY
+    )
     return {each.rule for each in report.violations if each.level is Level.MANDATORY}
 
 
@@ -66,7 +59,17 @@ def planned(name: str, *, preview: bool) -> Run:
 
 @pytest.mark.parametrize("name", sorted(FILES))
 def test_the_products_own_stacks_pass(name: str) -> None:
-    assert refused(planned(name, preview=False), name) == ON_PURPOSE.get(name, set())
+    seen = planned(name, preview=False)
+    assert refused(seen, name) == set()
+    if FILES[name].parent == ROOT:  # `make up` deploys with the checkout's own settings
+        assert refused(seen, name, load(FILE, {rule.name: rule for rule in all_rules()})) == set()
+
+
+@pytest.mark.parametrize("name", ["operated", "gcp-operated", "azure-operated"])
+def test_the_stacks_of_an_operator_pass_in_the_control_plane(name: str, tmp_path: Path) -> None:
+    write_policies(tmp_path, {})
+    settings = load(find_file(tmp_path), {rule.name: rule for rule in all_rules()})
+    assert refused(planned(name, preview=False), name, settings) == set()
 
 
 @pytest.mark.parametrize("name", ["local", "local-gcp", "local-azure", "onboarding"])

@@ -33,6 +33,9 @@ it is for. To use one:
 2. Change name, account, project or subscription, region, zones, networks and ids.
 3. Run `byoc config check STACK` and `byoc preflight --stack STACK`, then `byoc up --stack STACK`.
 
+The trials and the examples with many pools need [exemptions](../docs/policy-settings.md#trials),
+which a new project has for their names.
+
 Programs that use [the library](../docs/library.md) are in the folder `library`.
 
 All examples are previewed in the tests. This page is written by `python -m tests.shapes.table`.

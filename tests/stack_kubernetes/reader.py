@@ -93,7 +93,9 @@ def push_image(shell: Shell, project: Project, registry: str) -> None:
     shell.type(replaced(code_blocks(DEPLOY, "sh")[1], here))
     assert f"{registry}/byoc/control:" in (project.folder / f"Pulumi.{NAME}.yaml").read_text()
     assert "policies/config.json" in project.byoc("up", "--yes").err
-    approve_registry(project.folder / "policies" / "config.json", registry)
+    settings = project.folder / "policies" / "config.json"
+    approve_registry(settings, registry)
+    settings.write_text(settings.read_text().replace("local-kubernetes", NAME))  # its exemptions
 
 
 def deploy(shell: Shell) -> str:

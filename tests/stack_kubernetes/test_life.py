@@ -68,6 +68,7 @@ def stack(local: Checkout, tmp_path_factory: pytest.TempPathFactory) -> Checkout
     with registry(folder) as address:
         reader.push_image(shell, stack, address)
     refuse_to_take_over(stack)
+    refuse_an_open_keeper(stack)
     BEFORE.update(all_objects(stack))
     assert reader.deploy(shell).split()[-1] == "42"
     return stack
@@ -96,6 +97,17 @@ def refuse_to_take_over(stack: Checkout) -> None:
     assert "the cluster already has namespaces/clickhouse" in refused.out + refused.err
     assert "byoc" not in kubectl(stack, "get", "namespaces,crds", "--show-labels")
     kubectl(stack, "delete", "namespace", "clickhouse")
+
+
+def refuse_an_open_keeper(stack: Checkout) -> None:
+    """The process kubelet enforces no network policies."""
+    key = ("config", "set", "--path", "byoc:cluster.acceptOpenKeeper")
+    stack.pulumi(*key, "false").ok()
+    refused = stack.pulumi("up", "--yes", "--skip-preview")
+    assert refused.code
+    assert "no plugin that is known to enforce them" in refused.out + refused.err
+    assert "byoc" not in kubectl(stack, "get", "namespaces,crds", "--show-labels")
+    stack.pulumi(*key, "true").ok()
 
 
 def objects_in(stack: Checkout, bucket: str) -> list[str]:

@@ -17,6 +17,7 @@ from tests.stack_kubernetes.owner import checkout_with_genuine_provider, kubectl
 ANSWERS = {
     "<context of your kubeconfig, from kubectl config get-contexts>": "local",
     "<storage class, from kubectl get storageclasses>": """standard
+    acceptOpenKeeper: true
     workloadNodes:
       selector: {byoc.clickhouse.dev/pool: workload}
       tolerations: [{key: byoc.clickhouse.dev/pool}]""",
@@ -80,3 +81,6 @@ def test_a_pipeline_deploys_and_verify_finds_the_policies_enforced(local) -> Non
     lines = project.run("byoc", "verify", "--yes", *only).ok().out.splitlines()
     assert {line.split()[1] for line in lines if line.startswith("ok")} == {"start", *CHECKS}
     assert "network policies" not in limits()
+    # The local plugin is no known one, so only that result makes the key unnecessary.
+    project.run("pulumi", "config", "rm", "--path", "byoc:cluster.acceptOpenKeeper").ok()
+    project.run("byoc", "preview").ok()

@@ -90,13 +90,14 @@ def apply(
     Fails with exit code 1 if the files do not match the digest, or if the base commit, the sources
     or the recorded state have changed since the preview.
     """
-    from clickhouse_byoc.cli.ci.planning import facts_of, packs
+    from clickhouse_byoc.cli.ci.planning import facts_of
     from clickhouse_byoc.cli.ci.reports.record import append, headline, message
     from clickhouse_byoc.cli.ci.reports.result_files import results_folder
     from clickhouse_byoc.cli.deployments.terminal import Terminal
     from clickhouse_byoc.cli.stack import open_checked_stack
     from clickhouse_byoc.operations.deployments.failure import DeploymentFailedError
     from clickhouse_byoc.operations.deployments.lifecycle import attempt_update
+    from clickhouse_byoc.operations.deployments.policy_packs import find_packs
     from clickhouse_byoc.operations.deployments.runs import Options
     from clickhouse_byoc.operations.plans import saved_plan
     from clickhouse_byoc.operations.plans.actor import actor
@@ -114,7 +115,7 @@ def apply(
     who = actor(os.environ, by)
     options = Options(
         plan=plan / saved_plan.PLAN,
-        policy_packs=packs(deployment.project, policy_pack),
+        policy_packs=find_packs(deployment.project, policy_pack),
         message=message(approved, who),
     )
     outcomes = []

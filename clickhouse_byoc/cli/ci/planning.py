@@ -13,7 +13,6 @@ from clickhouse_byoc.cli.ci.reports.published import (
 )
 from clickhouse_byoc.cli.output import say
 from clickhouse_byoc.cli.redaction import redact
-from clickhouse_byoc.errors import InvalidRequestError
 from clickhouse_byoc.operations.deployments.failure import failures, place
 from clickhouse_byoc.operations.deployments.progress import EMPTY_WORDS, Failure
 from clickhouse_byoc.operations.deployments.state_digest import state_digest
@@ -41,7 +40,6 @@ if TYPE_CHECKING:
     from clickhouse_byoc.operations.deployments.operation import Outcome
 
 POLICY_NOTE = "policy "
-DEFAULT_PACK = "policies"
 
 
 @dataclass(kw_only=True)
@@ -65,24 +63,6 @@ def facts_of(deployment: Deployment, source: Source, base: str) -> Facts:
         commit=source.commit,
         tree=source.tree,
         state=state_digest(deployment.decrypted_state()),
-    )
-
-
-def packs(project: Path, chosen: list[str] | None) -> list[str]:
-    """The chosen packs, or else the project's own."""
-    if chosen:
-        return chosen
-    own = project / DEFAULT_PACK
-    return [str(own)] if (own / "PulumiPolicy.yaml").is_file() else []
-
-
-def required_packs(project: Path, chosen: list[str] | None) -> list[str]:
-    if found := packs(project, chosen):
-        return found
-    raise InvalidRequestError(
-        f"There is no policy pack: {DEFAULT_PACK}/PulumiPolicy.yaml is missing in {project}.",
-        f"Restore it, or copy the folder {DEFAULT_PACK} from a project of `byoc new`. To plan"
-        " without policies, add --no-policies.",
     )
 
 

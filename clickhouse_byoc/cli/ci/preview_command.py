@@ -47,13 +47,14 @@ def preview(
     from clickhouse_byoc.cli.ci.reports.result_files import results_folder
     from clickhouse_byoc.cli.stack import open_checked_stack
     from clickhouse_byoc.operations.deployments.acting import Acting
+    from clickhouse_byoc.operations.deployments.policy_packs import require_packs
     from clickhouse_byoc.operations.plans.source import read_source, resolve_revision
 
     folder = results_folder(out)
     deployment = open_checked_stack(stack, Acting.READ)
     source = read_source(deployment.project, folder)
     start = resolve_revision(deployment.project, base) if base else source.commit
-    packs = [] if no_policies else planning.required_packs(deployment.project, policy_pack)
+    packs = [] if no_policies else require_packs(deployment.project, policy_pack)
     review, _ = planning.preview(deployment, source, start, folder, packs)
     write_review(review, folder)
     conclude_preview(review, folder)

@@ -11,6 +11,7 @@ import typer
 from clickhouse_byoc.cli.deployments.options import (
     AllOption,
     JsonOption,
+    NoPoliciesOption,
     ParallelOption,
     PolicyOption,
     RefreshOption,
@@ -21,6 +22,7 @@ from clickhouse_byoc.cli.stack import StackOption
 from clickhouse_byoc.operations.deployments.events import Change
 
 if TYPE_CHECKING:
+    from clickhouse_byoc.operations.deployments.deployment import Deployment
     from clickhouse_byoc.operations.deployments.operation import Outcome
 
 
@@ -30,10 +32,11 @@ def up(
     as_json: JsonOption = False,
     everything: AllOption = False,
     policy_pack: PolicyOption = None,
+    no_policies: NoPoliciesOption = False,
     refresh: RefreshOption = False,
     parallel: ParallelOption = None,
 ) -> None:
-    """Create or update the deployment: show the plan, ask, apply it."""
+    """Create or update the deployment: check the policies, show the plan, ask, apply it."""
     from clickhouse_byoc.cli.confirmation import confirm, require_terminal
     from clickhouse_byoc.cli.deployments.plan_view import print_key_changes
     from clickhouse_byoc.cli.deployments.terminal import Terminal
@@ -45,25 +48,24 @@ def up(
     if not yes:
         require_terminal("byoc up")
     deployment = open_checked_stack(stack)
+    packs = choose_packs(deployment, policy_pack, own=not no_policies)
     check_account(deployment)
     terminal = Terminal(ask=not yes)
-    options = Options(policy_packs=policy_pack or (), refresh=refresh, parallel=parallel)
+    options = Options(policy_packs=packs, refresh=refresh, parallel=parallel)
+
+    def ask(plan: Outcome) -> None:
+        show(plan, usual=None if everything else Change.CREATE, as_json=as_json)
+        confirm(f"Apply these changes to {deployment.name}?")
+
     with failure_document(as_json):
         lifecycle.prepare(deployment, options, terminal)
-        if not yes:
-            plan = lifecycle.preview(deployment, options, terminal)
-            if not plan.progress.changed:
-                return conclude(plan, as_json=as_json)
-            show(plan, usual=None if everything else Change.CREATE, as_json=as_json)
-            confirm(f"Apply these changes to {deployment.name}?")
-        done = lifecycle.up(deployment, options, terminal)
+        done = lifecycle.up(deployment, options, terminal, None if yes else ask)
     if yes and not as_json:
         print_key_changes(done.progress)
     conclude(done, as_json=as_json)
     if not as_json:
         option = f"--stack {deployment.name}"
         say(f"\nNext: `byoc status {option}`, and `byoc sql SERVICE 'SELECT version()' {option}`.")
-    return None
 
 
 def preview(
@@ -71,10 +73,11 @@ def preview(
     as_json: JsonOption = False,
     everything: AllOption = False,
     policy_pack: PolicyOption = None,
+    no_policies: NoPoliciesOption = False,
     refresh: RefreshOption = False,
     parallel: ParallelOption = None,
 ) -> None:
-    """Show what `up` would do, without changing anything. Needs no cluster."""
+    """Show what `up` would do and check the policies. Changes nothing, and needs no cluster."""
     from clickhouse_byoc.cli.deployments.plan_view import print_plan
     from clickhouse_byoc.cli.deployments.terminal import Terminal
     from clickhouse_byoc.cli.stack import open_checked_stack
@@ -82,7 +85,8 @@ def preview(
     from clickhouse_byoc.operations.deployments.runs import Options
 
     deployment = open_checked_stack(stack)
-    options = Options(policy_packs=policy_pack or (), refresh=refresh, parallel=parallel)
+    packs = choose_packs(deployment, policy_pack, own=not no_policies)
+    options = Options(policy_packs=packs, refresh=refresh, parallel=parallel)
     with failure_document(as_json):
         plan = lifecycle.preview(deployment, options, Terminal())
     if not as_json:
@@ -125,6 +129,15 @@ def refresh(
             confirm(f"Save this as the recorded state of {deployment.name}?")
         done = lifecycle.refresh(deployment, options, terminal)
     return conclude(done, as_json=as_json)
+
+
+def choose_packs(deployment: Deployment, further: list[str] | None, *, own: bool) -> list[str]:
+    from clickhouse_byoc.operations.deployments.policy_packs import require_packs
+
+    if own:
+        return require_packs(deployment.project, further)
+    say("warning: --no-policies: the project's policies do not check this plan.")
+    return further or []
 
 
 @contextmanager

@@ -14,8 +14,13 @@ AllOption = Annotated[
 PolicyOption = Annotated[
     list[str] | None,
     typer.Option(
-        "--policy-pack", metavar="FOLDER", help="Folder of a policy pack to run; repeatable."
+        "--policy-pack",
+        metavar="FOLDER",
+        help="Folder of a policy pack to run besides the project's own; repeatable.",
     ),
+]
+NoPoliciesOption = Annotated[
+    bool, typer.Option("--no-policies", help="Go on without the project's policies.")
 ]
 RefreshOption = Annotated[
     bool, typer.Option("--refresh", help="First update the recorded state to match the cloud.")

@@ -10,7 +10,12 @@ from clickhouse_byoc.errors import OperationError
 from clickhouse_byoc.infra.state_layers import STACK_TYPE, Resource
 from clickhouse_byoc.operations.clouds import CLOUDS
 from clickhouse_byoc.operations.deployments.deployment import error_summary
-from clickhouse_byoc.operations.deployments.operation import PREVIEW_DESTROY, Outcome, Result
+from clickhouse_byoc.operations.deployments.operation import (
+    PLAN_OF_UP,
+    PREVIEW_DESTROY,
+    Outcome,
+    Result,
+)
 from clickhouse_byoc.operations.deployments.progress import Failure
 from clickhouse_byoc.operations.deployments.wording import sentence
 from clickhouse_byoc.operations.durations import duration
@@ -28,6 +33,10 @@ ADVICE = (
     (
         r"would replace the \w+ \S+, which deletes the data",
         "An object that holds data is never replaced while its cluster exists.",
+    ),
+    (
+        r"(?m)^ +policy [\w-]+: ",
+        "To accept a violation, add an exemption: docs/policy-settings.md.",
     ),
     (
         r"violates plan|is not allowed by the plan",
@@ -70,6 +79,8 @@ def describe_failure(outcome: Outcome) -> str:
     what = f"{outcome.operation.name} of {outcome.stack}"
     if outcome.operation is PREVIEW_DESTROY:
         what = f"planning the deletion of {outcome.stack}"
+    elif outcome.operation is PLAN_OF_UP:
+        what = f"planning the update of {outcome.stack}"
     done = sentence(outcome.progress.counts, outcome.operation.tense)
     if outcome.result is Result.CANCELLED:
         head = f"{what} was interrupted after {duration(outcome.seconds)}: {done}."

@@ -7,8 +7,9 @@ passes a Listener.
 from __future__ import annotations
 
 import time
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import suppress
+from dataclasses import replace
 from datetime import UTC, datetime
 from pathlib import Path
 
@@ -17,11 +18,16 @@ from clickhouse_byoc.operations.clouds import CLOUDS
 from clickhouse_byoc.operations.deployments import operation, propagation
 from clickhouse_byoc.operations.deployments.acting import Acting
 from clickhouse_byoc.operations.deployments.checks import check_configuration, check_fixed
-from clickhouse_byoc.operations.deployments.deployment import Deployment, open_deployment
+from clickhouse_byoc.operations.deployments.deployment import (
+    Deployment,
+    open_deployment,
+    translate_errors,
+)
 from clickhouse_byoc.operations.deployments.failure import DeploymentFailedError
 from clickhouse_byoc.operations.deployments.listener import Listener
 from clickhouse_byoc.operations.deployments.operation import Outcome, Result
 from clickhouse_byoc.operations.deployments.pending import settle_pending
+from clickhouse_byoc.operations.deployments.planned_work import PlannedWork
 from clickhouse_byoc.operations.deployments.runs import DEFAULTS, Options, attempt, run_or_raise
 from clickhouse_byoc.operations.deployments.stale_records import (
     find_stale,
@@ -80,12 +86,31 @@ def prepare(
         "The last deployment did not finish. Checking for resources missing from the state:"
     )
     planned = PlannedCreates()
-    run_or_raise(operation.PREVIEW, deployment, options, listener, planned)
+    unchecked = replace(options, policy_packs=())  # the plan for the update is checked
+    run_or_raise(operation.PREVIEW, deployment, unchecked, listener, planned)
     import_planned(deployment, planned.found, listener)
 
 
-def up(deployment: Deployment, options: Options = DEFAULTS, listener: Listener = SILENT) -> Outcome:
-    """Creates or updates the deployment."""
+def up(
+    deployment: Deployment,
+    options: Options = DEFAULTS,
+    listener: Listener = SILENT,
+    approve: Callable[[Outcome], None] | None = None,
+) -> Outcome:
+    """Creates or updates the deployment. `approve` gets a plan with changes, and raises to decline.
+
+    With policy packs it plans first: in an update, a rule would refuse only after the resources
+    before it have changed. If that plan leaves nothing to do, the engine does not run again.
+    """
+    if options.policy_packs or approve:
+        work = PlannedWork()
+        plan = run_or_raise(operation.PLAN_OF_UP, deployment, options, listener, work)
+        if approve and plan.progress.changed:
+            approve(plan)
+        if not (plan.progress.changed or work.exists or options.refresh):
+            with translate_errors(deployment.name):
+                outputs = operation.shown_outputs(deployment.stack.outputs())
+            return replace(plan, operation=operation.UP, outputs=outputs)
     *_, outcome = attempt_update(deployment, options, listener)
     if not outcome.ok:
         raise DeploymentFailedError(outcome, deployment.environment)

@@ -18,13 +18,14 @@ from clickhouse_byoc.operations.deployments.progress import Progress
 from clickhouse_byoc.operations.deployments.wording import Tense
 
 if TYPE_CHECKING:
-    from pulumi.automation import EngineEvent
+    from pulumi.automation import EngineEvent, OutputMap
 
 FRAME_S = 0.125
 
 
 UP = Operation(name="up", method="up", tense=Tense.DONE)
 PREVIEW = Operation(name="preview", method="preview", tense=Tense.PLANNED)
+PLAN_OF_UP = Operation(name="up", method="preview", tense=Tense.PLANNED)
 REFRESH = Operation(name="refresh", method="refresh", tense=Tense.DRIFT)
 PREVIEW_REFRESH = Operation(name="refresh", method="preview_refresh", tense=Tense.DRIFT)
 DESTROY = Operation(name="destroy", method="destroy", tense=Tense.DONE)
@@ -143,11 +144,12 @@ class Call(threading.Thread):
             progress=progress,
             seconds=seconds,
             error=self._error,
-            outputs={
-                name: "[secret]" if output.secret else output.value
-                for name, output in outputs.items()
-            },
+            outputs=shown_outputs(outputs),
         )
+
+
+def shown_outputs(outputs: OutputMap) -> dict[str, Any]:
+    return {name: "[secret]" if each.secret else each.value for name, each in outputs.items()}
 
 
 def is_aside(fact: Fact) -> bool:

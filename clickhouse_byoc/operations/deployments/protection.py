@@ -72,5 +72,6 @@ def check_cluster(resources: Iterable[Resource]) -> None:
         if each["type"] in CLUSTERS and (each.get("inputs") or {}).get("deletionProtection"):
             raise InvalidRequestError(
                 "The cluster is protected from deletion. Nothing was deleted.",
-                "Set byoc:cluster.deletionProtection to false and run `byoc up` first.",
+                "Set byoc:cluster.deletionProtection to false and run"
+                " `byoc up --no-policies` first.",
             )

@@ -13,6 +13,7 @@ from clickhouse_byoc.contract.hosting import (
     BUCKET_SECRET,
     POLICIES_ENFORCED,
     VERIFIED,
+    VERIFY_POLICIES,
     hosting_from,
 )
 from clickhouse_byoc.contract.names import SYSTEM_NAMESPACE
@@ -76,10 +77,7 @@ def describe(result: CheckResult) -> str:
 
 def policy_results(cluster: Cluster) -> Iterator[CheckResult]:
     recorded = (cluster.find(CONFIG_MAP, VERIFIED, SYSTEM_NAMESPACE) or {}).get("data") or {}
-    subject, command = (
-        "network policies",
-        "`byoc verify --only inbound-policy --only outbound-policy`",
-    )
+    subject, command = "network policies", VERIFY_POLICIES
     if POLICIES_ENFORCED not in recorded:
         found = "It is not known whether the cluster enforces them"
         yield unknown("network", subject, found, f"{command} finds out")

@@ -5,6 +5,7 @@ Its pipelines are copies of the repository's own `.gitlab-ci.yml`, `.github` and
 
 from __future__ import annotations
 
+import shutil
 import sys
 from collections.abc import Iterator, Mapping
 from importlib.metadata import distribution
@@ -22,6 +23,7 @@ STACK_FILES = Path(__file__).with_name("stack_files")
 NAME = "NAME"
 """Placeholder for the deployment's name in the template's text and file names."""
 PROGRAM = ("Pulumi.yaml", "__main__.py")
+PACK = ("PulumiPolicy.yaml", "__main__.py")
 CHECKOUT_JOBS = ("test", "permissions")
 """GitLab jobs to leave out, because they need the checkout's sources."""
 
@@ -55,6 +57,14 @@ def write_program(folder: Path) -> None:
         if not file.is_file() or file.read_text(encoding="utf-8") != text:  # it may be in use
             file.write_text(text, encoding="utf-8")
     use_installation(folder)
+
+
+def write_policies(folder: Path, settings: str) -> None:
+    """Puts the policy pack into a project's folder, with this text as its config.json."""
+    (folder / "policies").mkdir(exist_ok=True)
+    for name in PACK:
+        shutil.copyfile(TEMPLATE / "policies" / name, folder / "policies" / name)
+    (folder / "policies" / "config.json").write_text(settings, encoding="utf-8")
 
 
 def stack_defaults(cloud: str = DEFAULT_CLOUD) -> dict[str, Any]:

@@ -22,6 +22,7 @@ from clickhouse_byoc.errors import (
     OperationError,
 )
 from clickhouse_byoc.infra.accounts import stack_form_of
+from clickhouse_byoc.infra.open_internet import find_open_database
 from clickhouse_byoc.infra.site import NotOnboardedError
 from clickhouse_byoc.infra.stack_facts import StackFacts, stack_facts
 from clickhouse_byoc.operations.deployments.deployment import stack_file
@@ -287,6 +288,12 @@ def change_stack_file(
     if text == found.stack_file:
         return {}
     facts_of(text)  # raises if the changes do not fit together
+    if not changes.deletes_data and any(find_open_database(config_of(text))):
+        raise InvalidRequestError(
+            "enablePublicLoadBalancer: this control plane opens no database to the whole internet.",
+            "Turn it off. Or the operator sets `publicSourceRanges` or `openToInternet` in"
+            " `provisioning.defaults.endpoints`: docs/provisioning.md#policies.",
+        )
     found.stack_file = text
     return {name: value for name, value in vars(changes).items() if value is not None}
 

@@ -25,6 +25,7 @@ from clickhouse_byoc.operations.deployments.preflight import (
 from clickhouse_byoc.operations.projects.files import stack_defaults
 from clickhouse_byoc.permissions.phases import Phase
 from clickhouse_byoc.server.provisioning.clouds import GUID, OPERATOR_SETTINGS, cloud_of
+from clickhouse_byoc.server.provisioning.policy_settings import write_policies
 from clickhouse_byoc.server.provisioning.projects import Projects, config_of
 from clickhouse_byoc.server.provisioning.stack_file import (
     NAMESPACE,
@@ -185,6 +186,7 @@ def check_account(text: str, projects: Projects) -> Preflight:
     with tempfile.TemporaryDirectory() as folder:
         file = Path(folder, "Pulumi.new.yaml")
         file.write_text(text)
+        write_policies(file.parent, projects.settings.provisioning.policies)  # approved registries
         return check_stack(file, projects.new_environment())
 
 

@@ -35,6 +35,7 @@ from clickhouse_byoc.operations.projects import files
 from clickhouse_byoc.server.database.tables.infrastructure import Infrastructure
 from clickhouse_byoc.server.provisioning.clouds import token_variables
 from clickhouse_byoc.server.provisioning.phases import operating_kubeconfig
+from clickhouse_byoc.server.provisioning.policy_settings import write_policies
 from clickhouse_byoc.server.settings import Settings
 
 
@@ -63,7 +64,9 @@ class Projects:
     def run_folder(self, infrastructure: Infrastructure, stack_text: str) -> Path:
         """A run has its own folder, because readers may rewrite their stack file at any time."""
         folder = self._own_folder(infrastructure) / "run"
-        return write_project(folder, infrastructure.stack, stack_text)
+        write_project(folder, infrastructure.stack, stack_text)
+        write_policies(folder, self.settings.provisioning.policies)
+        return folder
 
     def stack_text(self, infrastructure: Infrastructure) -> str:
         """The present content of the stack file."""

@@ -17,6 +17,7 @@ HEADER = "# Written by the control plane. Change the infrastructure there, not h
 ENGINE_KEYS = ("secretsprovider", "encryptedkey", "encryptionsalt")
 """Added by the engine when it creates the stack. Without them, other machines cannot decrypt it."""
 EVERYBODY = ("0.0.0.0/0",)
+OPEN = "openToInternet"
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -48,7 +49,7 @@ def changed_stack_file(text: str, changes: Changes, defaults: Document, form: St
     """Returns the same text if nothing differs.
 
     Images follow the defaults, because each release of the control plane needs its own. So does the
-    port for MySQL clients, once the defaults have it.
+    port for MySQL clients, once the defaults have it, and the consent to admit the whole internet.
     """
     document = yaml.safe_load(text)
     config = document["config"]
@@ -78,6 +79,9 @@ def changed_stack_file(text: str, changes: Changes, defaults: Document, form: St
     endpoints |= switch_settings(changes, endpoints, usual)
     if usual.get("mysql") and endpoints.get("domain") and changes != Changes():
         endpoints["mysql"] = True
+    if endpoints.get("domain") and changes != Changes():
+        endpoints.pop(OPEN, None)
+        endpoints |= {OPEN: usual[OPEN]} if OPEN in usual else {}
     if changes.private_link is False:
         endpoints.pop(form.private_link, None)
     elif changes.private_link and not endpoints.get(form.private_link):

@@ -24,6 +24,8 @@ from clickhouse_byoc.operations.deployments.deployment import (
 )
 from clickhouse_byoc.operations.deployments.failure import DeploymentFailedError
 from clickhouse_byoc.operations.deployments.operation import Result
+from clickhouse_byoc.operations.deployments.policy_packs import require_packs
+from clickhouse_byoc.operations.deployments.runs import Options
 from clickhouse_byoc.operations.deployments.service_removal import (
     FORGET_CLUSTER,
     backups_in_cluster,
@@ -152,7 +154,7 @@ class Steps:
         deployment = lifecycle.open_checked(folder, stack, self.environment)
         check_account(deployment)
         lifecycle.prepare(deployment, listener=self.listener)
-        lifecycle.up(deployment, listener=self.listener)
+        lifecycle.up(deployment, Options(policy_packs=require_packs(folder)), self.listener)
 
     def _prepared_folder(self, stack_text: str) -> Path:
         folder = self.projects.run_folder(self.infrastructure, stack_text)

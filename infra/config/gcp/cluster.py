@@ -110,7 +110,8 @@ class ClusterConfig(Section):
     deletion_protection: bool = Field(
         True,
         description="Make Pulumi refuse to delete the cluster; the console and gcloud still can. To"
-        " delete the deployment, set it to false and run `byoc up` before `byoc destroy`",
+        " delete the deployment, set it to false and run `byoc up --no-policies` before"
+        " `byoc destroy`",
     )
     node_pools: tuple[NodePoolConfig, ...] = Field(
         DEFAULT_POOLS, description="Node pools; at least one system and one workload pool"

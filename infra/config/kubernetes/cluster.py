@@ -97,6 +97,11 @@ class ClusterConfig(Section):
         description="Range of all pods. Set it only for Cilium, whose network policies do not match"
         " pods by their address",
     )
+    accept_open_keeper: bool = Field(
+        False,
+        description="Deploy although the cluster is not known to enforce network policies. Any of"
+        " its pods may then be able to read and change Keeper, and so to destroy tables",
+    )
     verify_kubelets: bool = Field(
         True,
         description="Prometheus verifies the certificates of kubelets. Turn it off if they sign"

@@ -76,7 +76,7 @@ def test_a_failing_program_has_a_summary_and_no_plan(project: Project, byoc: Byo
 
 
 def test_drift_has_an_exit_code_of_its_own(project: Project, byoc: Byoc) -> None:
-    byoc("up", "--yes").ok()
+    byoc("up", "--no-policies", "--yes").ok()
     calm = byoc("ci", "drift", "--out", "drift").ok()
     assert calm.out == "test: no drift\n"
     [vpc] = (project.folder / "shelf").glob("network-vpc-*.json")

@@ -9,14 +9,14 @@ from typing import Any
 
 import pytest
 
-from clickhouse_byoc.cli.ci.planning import required_packs
 from clickhouse_byoc.cli.ci.reports.summary import summary
 from clickhouse_byoc.cli.policy import read_settings
 from clickhouse_byoc.errors import InvalidRequestError
+from clickhouse_byoc.operations.deployments.policy_packs import require_packs
 from clickhouse_byoc.operations.plans.review import document
 from clickhouse_byoc.operations.plans.risks.danger import Danger
 from clickhouse_byoc.operations.plans.risks.policy_changes import SETTINGS, policy_dangers
-from clickhouse_byoc.operations.projects.files import create_project
+from clickhouse_byoc.operations.projects.files import TEMPLATE, create_project
 from tests.cli.ci.repository import commit
 from tests.cli.ci.reviews import review
 from tests.policies.case import MISSING, changed
@@ -25,6 +25,7 @@ EXEMPTION = {
     "rule": "byoc-bucket-protected", "stack": "*", "resource": "storage-*", "owner": "Ada",
     "reason": "A trial.", "until": "never",
 }  # fmt: skip
+EXEMPTIONS = len(json.loads((TEMPLATE / SETTINGS).read_text())["exemptions"])
 
 
 @pytest.fixture
@@ -37,7 +38,7 @@ def project(tmp_path: Path) -> Path:
 
 
 def found(project: Path, base: str = "HEAD") -> list[Danger]:
-    return policy_dangers(project, base, required_packs(project, None), read_settings(project))
+    return policy_dangers(project, base, require_packs(project), read_settings(project))
 
 
 def edit(project: Path, change: dict[str, Any], encoding: str = "utf-8") -> None:
@@ -53,7 +54,10 @@ def edit(project: Path, change: dict[str, Any], encoding: str = "utf-8") -> None
         ({"ruleSet": MISSING}, "**advisory** instead of mandatory: `byoc-identity-rights`"),
         ({"rules.byoc-trusted-accounts.parameters.trusted": ["*"]}, 'accounts` gains `["*"]`'),
         ({"rules.byoc-internet-share.parameters.ipv4Prefix": 1}, "is `1` instead of `12`"),
-        ({"exemptions.10": EXEMPTION}, "adds an exemption of `storage-*` in `*` from `byoc-bucket"),
+        (
+            {f"exemptions.{EXEMPTIONS}": EXEMPTION},
+            "adds an exemption of `storage-*` in `*` from `byoc-bucket",
+        ),
         ({"exemptions.0": MISSING}, "removes an exemption of `storage-*` in `local`"),
     ],
 )
@@ -97,14 +101,19 @@ def test_changed_code_of_the_check_is_a_danger(project: Path) -> None:
 def test_a_project_without_a_pack_is_refused(project: Path) -> None:
     (project / "policies" / "PulumiPolicy.yaml").unlink()
     with pytest.raises(InvalidRequestError, match="no policy pack"):
-        required_packs(project, None)
-    assert required_packs(project, ["other"]) == ["other"]
+        require_packs(project)
+    assert require_packs(project, ["other"]) == [str(project / "other")]
+
+
+def test_another_pack_runs_besides_the_projects_own(project: Path) -> None:
+    packs = require_packs(project, ["other", "policies", str(project / "policies")])
+    assert packs == [str(project / "policies"), str(project / "other")]
 
 
 def test_the_summary_warns_of_all_changes_also_if_no_resource_changes(project: Path) -> None:
     edit(project, {"exemptions": [EXEMPTION | {"resource": f"r{n}"} for n in range(30)]})
     shown = review(dangers=tuple(found(project)))
     text = summary(shown)
-    assert "**Review before you approve**: the policies change (40)." in text
+    assert f"**Review before you approve**: the policies change ({30 + EXEMPTIONS})." in text
     assert "`r29`" in text
     assert document(shown)["dangers"][0]["kind"] == "policies"

@@ -57,7 +57,7 @@ def test_other_changes_are_possible() -> None:
 
 
 def test_a_protected_cluster_stops_a_destroy_before_anything_is_deleted() -> None:
-    with pytest.raises(ConfigError, match="run `byoc up` first"):
+    with pytest.raises(ConfigError, match="run `byoc up --no-policies` first"):
         support.config_for_removal(parse(GOOD_GCP))
     open_ = parse(changed("cluster.deletionProtection", False, GOOD_GCP))
     assert support.config_for_removal(open_) == open_

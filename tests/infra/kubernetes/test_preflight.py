@@ -17,6 +17,7 @@ from clickhouse_byoc.infra.config import parse
 from clickhouse_byoc.infra.kubernetes import preflight
 from clickhouse_byoc.infra.kubernetes.api import Api
 from clickhouse_byoc.infra.kubernetes.buckets import bucket_results
+from clickhouse_byoc.infra.kubernetes.enforcement import DAEMON_SETS
 from clickhouse_byoc.infra.kubernetes.limits import CLASSES
 from clickhouse_byoc.infra.kubernetes.network_checks import API_ENDPOINTS
 from clickhouse_byoc.infra.kubernetes.owner_secrets import read_secrets
@@ -58,6 +59,15 @@ def busy_pod(number):
     return {"metadata": {"namespace": "shop"}, "spec": spec}
 
 
+def agent(name, *args, ready=3):
+    spec = {"template": {"spec": {"containers": [{"name": name, "args": list(args)}]}}}
+    return {
+        "metadata": {"namespace": "kube-system"},
+        "spec": spec,
+        "status": {"numberReady": ready},
+    }
+
+
 FAST = {
     "metadata": {"name": "fast"},
     "provisioner": "csi.example.com",
@@ -69,6 +79,7 @@ HEALTHY = {
     NODES: [node(1), node(2), node(3)],
     CLASSES: [FAST],
     API_ENDPOINTS: api_server("10.0.0.1"),
+    DAEMON_SETS: [agent("calico-node")],
     DNS_PODS: [{"metadata": {"name": "coredns"}}],
 }
 
@@ -125,6 +136,7 @@ def test_a_healthy_cluster_has_no_findings():
         ({"/api/v1/pods": [busy_pod(n) for n in (1, 2, 3)]}, "problem", "no room"),
         ({API_ENDPOINTS: api_server("203.0.113.7")}, "problem", "203.0.113.7"),
         ({API_ENDPOINTS: api_server("10.0.0.1", 8443)}, "problem", "apiServerPort to 8443"),
+        ({DAEMON_SETS: [agent("kube-flannel")]}, "problem", "acceptOpenKeeper"),
         ({DNS_PODS: []}, "problem", "dnsCidrs"),
         (
             {"/api/v1/namespaces/default/services/kubernetes": {"spec": {"clusterIP": "fd00::1"}}},

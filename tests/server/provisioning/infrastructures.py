@@ -25,7 +25,13 @@ config:
   byoc:network: {zones: [eu-central-1a, eu-central-1b, eu-central-1c]}
   byoc:tags: {environment: mine}
 """
-ENDPOINTS = {"endpoints": {"domain": "clickhouse.example.com", "tlsSecret": "certificate"}}
+ENDPOINTS = {
+    "endpoints": {
+        "domain": "clickhouse.example.com",
+        "tlsSecret": "certificate",
+        "openToInternet": True,
+    }
+}
 
 
 def runs(api: Api) -> list[tuple[str, str]]:

@@ -29,6 +29,8 @@ from tests.waiting import wait_for
 pytestmark = [pytest.mark.engine, pytest.mark.timeout(2400)]
 
 DEFAULTS = {"storage": {"removal": "disposable"}}
+RULES = ("byoc-bucket-protected", "byoc-bucket-force-destroy")
+POLICIES = {"rules": {name: {"level": "advisory"} for name in RULES}}
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -47,7 +49,7 @@ class Account:
 
 
 @pytest.fixture
-def account(tmp_path: Path, pulumi_cli: Path) -> Iterator[Account]:
+def account(tmp_path: Path, pulumi_cli: Path, policies: dict[str, Any]) -> Iterator[Account]:
     with started_local_aws(tmp_path) as aws:
         tools = aws_project(tmp_path / "tools", pulumi_cli, aws, aws.user_key("operator"))
         variables = tools.environment()
@@ -59,7 +61,9 @@ def account(tmp_path: Path, pulumi_cli: Path) -> Iterator[Account]:
             database=f"sqlite:///{tmp_path}/server.db",
             data_folder=tmp_path / "data",
             rate_limit=RateLimit(requests=10_000),
-            provisioning=Provisioning(environment_file=environment, defaults=DEFAULTS),
+            provisioning=Provisioning(
+                environment_file=environment, defaults=DEFAULTS, policies=policies
+            ),
         )
         plane = open_control_plane(settings)
         plane = replace(plane, workers=Workers(plane.database, settings, WORKER))
@@ -75,6 +79,19 @@ def account(tmp_path: Path, pulumi_cli: Path) -> Iterator[Account]:
             )
 
 
+@pytest.mark.parametrize("policies", [{}], ids=["default policies"])
+def test_a_mandatory_rule_stops_a_run_before_it_creates_anything(account: Account) -> None:
+    body = {"regionId": REGION, "accountId": CUSTOMER, "availabilityZoneSuffixes": ["a", "b", "c"]}
+    made = account.client.post(account.infrastructures, json=body).json()["result"]
+    one = f"{account.infrastructures}/{made['id']}"
+    wait_for(lambda: account.result(one)["state"] == "infra-degraded", within_s=240, what="its end")
+    assert "policy byoc-bucket-force-destroy" in account.result(f"{one}/progress")["run"]["error"]
+    document = {"name": "clickhouse", "region": REGION, "account": CUSTOMER}
+    network = {"zones": [f"{REGION}{each}" for each in "abc"]}
+    assert scan({**document, "network": network}, account.aws).is_clean
+
+
+@pytest.mark.parametrize("policies", [POLICIES], ids=["disposable buckets"])
 def test_a_run_outlives_its_worker_and_a_deletion_leaves_nothing(account: Account) -> None:
     body = {"regionId": REGION, "accountId": CUSTOMER, "availabilityZoneSuffixes": ["a", "b", "c"]}
     checked = account.client.post(f"{account.infrastructures}/validate", json=body)
