@@ -29,7 +29,9 @@ PACK = """
 COUNTING = """
     with open("runs", "a") as runs:
         runs.write("preview " if pulumi.runtime.is_dry_run() else "update ")
+    pulumi.export("address", pulumi.UNKNOWN if pulumi.runtime.is_dry_run() else "")
 """
+"""The address is that of a load balancer which has none yet."""
 
 
 @pytest.fixture(autouse=True)

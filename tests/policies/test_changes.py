@@ -3,7 +3,9 @@ ones and the product's own stacks pass."""
 
 import json
 import runpy
+from collections.abc import Mapping
 from pathlib import Path
+from typing import Any
 
 import pytest
 import yaml
@@ -14,6 +16,7 @@ from clickhouse_byoc.policies.checking import check_stack
 from clickhouse_byoc.policies.rule import Stack
 from clickhouse_byoc.policies.settings import FILE, Level, Settings, find_file, load
 from clickhouse_byoc.server.provisioning.policy_settings import write_policies
+from clickhouse_byoc.server.provisioning.stack_file import deep_merge
 from tests.engine import Run, run
 from tests.infra.fixed import runs
 from tests.infra.library import programs
@@ -49,11 +52,13 @@ def refused(seen: Run, name: str, settings: Settings | None = None) -> set[str]:
     return {each.rule for each in report.violations if each.level is Level.MANDATORY}
 
 
-def planned(name: str, *, preview: bool) -> Run:
+def planned(name: str, *, preview: bool, more: Mapping[str, Any] | None = None) -> Run:
     config = json.loads(json.dumps(yaml.safe_load(FILES[name].read_text())["config"], default=str))
+    config = deep_merge(config, dict(more or {}))
     stack = as_stack({key.removeprefix("byoc:"): value for key, value in config.items()})
     if config.get("byoc:tailscale", {}).get("enabled"):
-        stack |= KEY_IN_CLUSTER
+        routes = {"routes": ["10.96.0.0/16"]} if config.get("byoc:cloud") == "kubernetes" else {}
+        stack["byoc:tailscale"] = json.dumps(json.loads(KEY_IN_CLUSTER["byoc:tailscale"]) | routes)
     return run(program, config=stack, stack=name, lookups=LOOKUPS, outputs=OUTPUTS, preview=preview)
 
 
@@ -63,6 +68,14 @@ def test_the_products_own_stacks_pass(name: str) -> None:
     assert refused(seen, name) == set()
     if FILES[name].parent == ROOT:  # `make up` deploys with the checkout's own settings
         assert refused(seen, name, load(FILE, {rule.name: rule for rule in all_rules()})) == set()
+
+
+@pytest.mark.parametrize("name", ["local", "local-gcp", "local-azure", "local-kubernetes"])
+def test_the_local_stacks_pass_with_their_add_ons(name: str) -> None:
+    monitoring = {"kubeStateMetrics": True, "longTerm": True, "logs": {"enabled": True}}
+    more = {"byoc:monitoring": monitoring, "byoc:tailscale": {"enabled": True}}
+    settings = load(FILE, {rule.name: rule for rule in all_rules()})
+    assert refused(planned(name, preview=False, more=more), name, settings) == set()
 
 
 @pytest.mark.parametrize("name", ["operated", "gcp-operated", "azure-operated"])

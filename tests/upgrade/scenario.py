@@ -11,6 +11,7 @@ from typing import Any
 
 import pytest
 
+from clickhouse_byoc.common.clouds import Cloud
 from clickhouse_byoc.contract.scaling import DAYS
 from clickhouse_byoc.local.environment import turn_off_debug_log
 from tests.aged.check import State
@@ -145,6 +146,9 @@ def upgraded(old: Deployed, present: Checkout) -> Upgraded:
             add_file(present, 2)
         if old.release.has_grown_pool:
             raise_maximum(present)
+        if old.release.cloud is Cloud.KUBERNETES:  # the process kubelet enforces no policies
+            assert "acceptOpenKeeper" in present.byoc("up", "-s", present.stack_name, "--yes").err
+            present.pulumi("config", "set", "--path", "byoc:cluster.acceptOpenKeeper", "true").ok()
         present.byoc("up", "--stack", present.stack_name, "--yes").ok()
         wait_for(
             lambda: successor(present, old.controllers), within_s=120, what="today's controller"

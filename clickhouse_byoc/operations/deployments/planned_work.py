@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
@@ -25,10 +26,13 @@ class PlannedWork:
 
 
 def changes_record(step: StepEventMetadata) -> bool:
+    from pulumi.runtime.rpc import UNKNOWN
+
     old, new = step.old, step.new
     if step.op.value not in ("same", "read") or old is None or new is None:
         return True
-    return any(
-        (getattr(old, name) or None) != (getattr(new, name) or None)
-        for name in (*RECORDED, "outputs")
-    )
+    if any((getattr(old, name) or None) != (getattr(new, name) or None) for name in RECORDED):
+        return True
+    # A preview shows the address of a load balancer as unknown while the record has none.
+    planned = json.loads(json.dumps(new.outputs or {}).replace(UNKNOWN, ""))
+    return bool(planned != (old.outputs or {}))
