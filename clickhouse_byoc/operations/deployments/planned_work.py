@@ -6,6 +6,8 @@ import json
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
+from clickhouse_byoc.operations.deployments.unrecorded_plan import UNKNOWN
+
 if TYPE_CHECKING:
     from pulumi.automation import EngineEvent
     from pulumi.automation.events import StepEventMetadata
@@ -26,8 +28,6 @@ class PlannedWork:
 
 
 def changes_record(step: StepEventMetadata) -> bool:
-    from pulumi.runtime.rpc import UNKNOWN
-
     old, new = step.old, step.new
     if step.op.value not in ("same", "read") or old is None or new is None:
         return True
