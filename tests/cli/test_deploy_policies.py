@@ -29,7 +29,8 @@ PACK = """
 COUNTING = """
     with open("runs", "a") as runs:
         runs.write("preview " if pulumi.runtime.is_dry_run() else "update ")
-    pulumi.export("address", pulumi.UNKNOWN if pulumi.runtime.is_dry_run() else "")
+    address = pulumi.UNKNOWN if pulumi.runtime.is_dry_run() else ""
+    pulumi.export("address", pulumi.Output.from_input("").apply(lambda _: address))
 """
 """The address is that of a load balancer which has none yet."""
 

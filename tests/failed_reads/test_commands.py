@@ -17,6 +17,7 @@ from typer.testing import CliRunner
 from clickhouse_byoc.cli.root import app
 from clickhouse_byoc.infra.config import load_file
 from clickhouse_byoc.operations.deployments.deployment import Deployment
+from clickhouse_byoc.operations.projects.files import write_policies
 from tests.failed_reads import situations as given
 from tests.failed_reads.world import Fault, World, check_failed_reads
 from tests.infra.config.documents import GOOD
@@ -81,6 +82,7 @@ def run_case(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Callable[..., W
     """Everything but the engine and the three kinds of connections is real."""
     config = {"config": {f"byoc:{key}": value for key, value in GOOD.items()}}
     (tmp_path / "Pulumi.acme.yaml").write_text(yaml.safe_dump(config))
+    write_policies(tmp_path, "{}")
     stack, worlds = MagicMock(), []
     stack.name, stack.workspace.env_vars = "acme", {}
 

@@ -21,6 +21,7 @@ from tests.engine import Run, run
 from tests.infra.fixed import runs
 from tests.infra.library import programs
 from tests.infra.stack_program import as_stack, program
+from tests.pipeline.clouds import REPOSITORY
 from tests.policies.changes import azure
 from tests.policies.changes.checks import check_change, names_on
 from tests.policies.changes.project import CLOUDS, TODAY, new_settings, resources_of
@@ -33,6 +34,10 @@ FILES = {
 } | {"kind": ROOT / "examples" / "kind" / "Pulumi.trial.yaml"}
 LOOKUPS = programs.LOOKUPS | runs.LOOKUPS
 OUTPUTS = runs.OUTPUTS | {"aws:route53/zone:Zone": {"zoneId": "Z0123456789ABC"}}
+CONTAINER = (
+    "/subscriptions/22222222-2222-4222-8222-222222222222/resourceGroups/state/providers"
+    "/Microsoft.Storage/storageAccounts/acmestate/blobServices/default/containers/stacks"
+)
 ON_PURPOSE = {"aws-own-resources": {"aws-vpc-flow-logs"}}
 """This example of the library brings a VPC of its own, without flow logs."""
 
@@ -76,6 +81,14 @@ def test_the_local_stacks_pass_with_their_add_ons(name: str) -> None:
     more = {"byoc:monitoring": monitoring, "byoc:tailscale": {"enabled": True}}
     settings = load(FILE, {rule.name: rule for rule in all_rules()})
     assert refused(planned(name, preview=False, more=more), name, settings) == set()
+
+
+@pytest.mark.parametrize("name", ["onboarding", "gcp-onboarding", "azure-onboarding"])
+@pytest.mark.parametrize("preview", [True, False], ids=["preview", "update"])
+def test_an_onboarding_with_pipelines_passes(name: str, preview: bool) -> None:
+    state = {"stateContainer": CONTAINER} if "azure" in name else {"stateBucket": "acme-state"}
+    more = {"byoc:pipelines": REPOSITORY | state}
+    assert refused(planned(name, preview=preview, more=more), name) == set()
 
 
 @pytest.mark.parametrize("name", ["operated", "gcp-operated", "azure-operated"])
