@@ -57,6 +57,10 @@ def sample_project(folder: Path, cli: Path) -> Project:
     return project
 
 
+def books(project: Project) -> set[str]:
+    return {file.name.rpartition("-")[0] for file in (project.folder / "shelf").glob("*.json")}
+
+
 def set_step(project: Project, step: str) -> None:
     file = project.folder / f"Pulumi.{STACK}.yaml"
     document: dict[str, Any] = yaml.safe_load(file.read_text())
@@ -64,4 +68,4 @@ def set_step(project: Project, step: str) -> None:
     file.write_text(yaml.safe_dump(document))
 
 
-__all__ = ["PASSPHRASE", "STACK", "Project", "sample_project", "set_step"]
+__all__ = ["PASSPHRASE", "STACK", "Project", "books", "sample_project", "set_step"]

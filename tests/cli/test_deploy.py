@@ -16,7 +16,7 @@ import yaml
 
 from tests.cli.conftest import Byoc
 from tests.cli.no_program import no_program
-from tests.cli.sample_program import STACK, Project, sample_project, set_step
+from tests.cli.sample_program import STACK, Project, books, sample_project, set_step
 from tests.waiting import wait_for
 
 pytestmark = pytest.mark.engine
@@ -30,10 +30,6 @@ def project(folder: Path, pulumi_cli: Path, monkeypatch: pytest.MonkeyPatch) -> 
     no_program(monkeypatch)
     made.init()
     yield made
-
-
-def books(project: Project) -> set[str]:
-    return {file.name.rpartition("-")[0] for file in (project.folder / "shelf").glob("*.json")}
 
 
 def test_the_life_of_a_deployment(project: Project, byoc: Byoc, terminal: None) -> None:

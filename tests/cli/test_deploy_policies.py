@@ -4,13 +4,14 @@ from __future__ import annotations
 
 import json
 import shutil
+import textwrap
 
 import pytest
+import yaml
 
+from tests.cli.ci.repository import project
 from tests.cli.conftest import Byoc
-from tests.cli.sample_program import PROGRAM, Project, set_step
-from tests.cli.test_deploy import books, project
-from tests.local.plugins.test_policy_runner import write_pack
+from tests.cli.sample_program import PROGRAM, Project, books, set_step
 
 __all__ = ["project"]
 pytestmark = pytest.mark.engine
@@ -37,7 +38,11 @@ COUNTING = """
 
 @pytest.fixture(autouse=True)
 def own_pack(project: Project) -> None:
-    write_pack(project, PACK)
+    pack = project.folder / "policies"
+    pack.mkdir()
+    runtime = yaml.safe_load((project.folder / "Pulumi.yaml").read_text())["runtime"]
+    (pack / "PulumiPolicy.yaml").write_text(yaml.safe_dump({"runtime": runtime}))
+    (pack / "__main__.py").write_text(textwrap.dedent(PACK))
     project.write(PROGRAM + COUNTING)
 
 

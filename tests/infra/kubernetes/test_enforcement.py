@@ -11,8 +11,9 @@ from clickhouse_byoc.infra.kubernetes.enforcement import DAEMON_SETS, enforcemen
 from clickhouse_byoc.infra.operation import OPERATION
 from tests.infra.config.documents import changed
 from tests.infra.config.kubernetes_documents import MINIMAL
-from tests.infra.kubernetes.test_preflight import NODES, agent, fake_api
+from tests.infra.kubernetes.fake_cluster import agent, fake_api
 
+NODES = "/api/v1/nodes"
 RECORD = "/api/v1/namespaces/byoc-system/configmaps/verified"
 CILIUM = "/api/v1/namespaces/kube-system/configmaps/cilium-config"
 ACCEPTING = changed("cluster.acceptOpenKeeper", True, MINIMAL)

@@ -1,8 +1,6 @@
 """Preflight finds each thing that an existing cluster or its buckets lack."""
 
 import base64
-import copy
-import json
 import threading
 from contextlib import nullcontext
 from dataclasses import replace
@@ -26,6 +24,7 @@ from clickhouse_byoc.infra.kubernetes.role_checks import DISCOVERY, ROLE, SUBJEC
 from tests.guides import section
 from tests.infra.config.documents import changed, without
 from tests.infra.config.kubernetes_documents import MAIN, MINIMAL
+from tests.infra.kubernetes.fake_cluster import agent, fake_api
 
 NODES, KEYS = "/api/v1/nodes", "/api/v1/namespaces/default/secrets/keys"
 DNS_PODS = "/api/v1/namespaces/kube-system/pods?k8s-app=kube-dns"
@@ -59,15 +58,6 @@ def busy_pod(number):
     return {"metadata": {"namespace": "shop"}, "spec": spec}
 
 
-def agent(name, *args, ready=3):
-    spec = {"template": {"spec": {"containers": [{"name": name, "args": list(args)}]}}}
-    return {
-        "metadata": {"namespace": "kube-system"},
-        "spec": spec,
-        "status": {"numberReady": ready},
-    }
-
-
 FAST = {
     "metadata": {"name": "fast"},
     "provisioner": "csi.example.com",
@@ -82,22 +72,6 @@ HEALTHY = {
     DAEMON_SETS: [agent("calico-node")],
     DNS_PODS: [{"metadata": {"name": "coredns"}}],
 }
-
-
-def fake_api(objects, denied=()):
-    def answer(request):
-        if request.method == "POST":
-            asked = json.loads(request.content)["spec"]["resourceAttributes"]
-            return httpx.Response(201, json={"status": {"allowed": asked["verb"] not in denied}})
-        selector = request.url.params.get("labelSelector")
-        found = objects.get(request.url.path + (f"?{selector}" if selector else ""))
-        if isinstance(found, list):  # one item on each page
-            start = int(request.url.params.get("continue", 0))
-            more = {"continue": str(start + 1)} if start + 1 < len(found) else {}
-            found = {"items": found[start : start + 1], "metadata": more}
-        return httpx.Response(404 if found is None else 200, json=copy.deepcopy(found))
-
-    return Api(httpx.Client(base_url="https://cluster", transport=httpx.MockTransport(answer)))
 
 
 def findings(objects, stack=STACK, denied=(), steps=None):

@@ -82,7 +82,10 @@ def open_port(name: str, port: int, cidr: str) -> None:
 BAD = {
     "an API server for the internet": {"cluster.apiAllowedCidrs": ["0.0.0.0/0"]},
     "an API server for both halves of the internet": {"cluster.apiAllowedCidrs": HALVES},
-    "a load balancer for both halves of the internet": {"endpoints.publicSourceRanges": HALVES},
+    "a load balancer for both halves of the internet": {
+        "endpoints.publicSourceRanges": HALVES,
+        "endpoints.openToInternet": True,
+    },
     "a foreign administrator of the cluster": {"cluster.adminRoleArns": [CONTRACTOR]},
     "disposable buckets": {"storage.removal": "disposable"},
     "no versions": {"storage.versioning": False},

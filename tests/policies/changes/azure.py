@@ -61,7 +61,10 @@ def declare_loader() -> None:
 
 BAD = {
     "an API server for both halves of the internet": {"cluster.apiAllowedCidrs": HALVES},
-    "a load balancer for both halves of the internet": {"endpoints.publicSourceRanges": HALVES},
+    "a load balancer for both halves of the internet": {
+        "endpoints.publicSourceRanges": HALVES,
+        "endpoints.openToInternet": True,
+    },
     "storage accounts for a quarter of the internet": {"storage.allowedCidrs": ["64.0.0.0/2"]},
     "a foreign subnet may reach the storage accounts": {
         "storage.allowedSubnets": [f"{FOREIGN_GROUP}/Microsoft.Network/virtualNetworks/a/subnets/b"]

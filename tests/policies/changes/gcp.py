@@ -50,7 +50,8 @@ def declare_shared_bucket() -> None:
 
 BAD = {
     "a load balancer for both halves of the internet": {
-        "endpoints.publicSourceRanges": ["0.0.0.0/1", "128.0.0.0/1"]
+        "endpoints.publicSourceRanges": ["0.0.0.0/1", "128.0.0.0/1"],
+        "endpoints.openToInternet": True,
     },
     "a load balancer for a quarter of the internet": {
         "endpoints.publicSourceRanges": ["64.0.0.0/2"]

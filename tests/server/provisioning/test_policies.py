@@ -15,15 +15,17 @@ from clickhouse_byoc.server.provisioning.infrastructures import change_stack_fil
 from clickhouse_byoc.server.provisioning.policy_settings import write_policies
 from clickhouse_byoc.server.provisioning.stack_file import Changes, deep_merge, text_of
 from clickhouse_byoc.server.settings import Provisioning
-from tests.server.provisioning.test_stack_file import OPERATOR, TEXT
+from tests.server.provisioning.infrastructures import STACK_FILE
 
 RULES = {rule.name: rule for rule in all_rules()}
+OPERATOR = {"endpoints": {"domain": "clickhouse.example.com", "tlsSecret": "certificate"}}
 PUBLIC, TAGS = Changes(public_load_balancer=True), Changes(tags={"team": "web"})
 CONSENT = deep_merge(OPERATOR, {"endpoints": {"openToInternet": True}})
 
 
 def infrastructure(**endpoints) -> Infrastructure:
-    document = deep_merge(yaml.safe_load(TEXT), {"config": {"byoc:endpoints": endpoints}})
+    own = {"config": {"byoc:endpoints": OPERATOR["endpoints"] | endpoints}}
+    document = deep_merge(yaml.safe_load(STACK_FILE), own)
     return Infrastructure(cloud_provider="aws", stack_file=text_of(document))
 
 
