@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import dataclass
 
 from clickhouse_byoc.permissions.aws.names import Scope
@@ -25,8 +26,13 @@ def request(row: Grant, scope: Scope) -> Request:
     }
     for condition in row.conditions:
         context |= fulfilling(condition, scope)
-    resource = scope.fill(row.resource)
-    return Request(action=row.action, resource=resource, context=context)
+
+    def resolve(text: str) -> str:
+        """Replaces policy variables with the request's values."""
+        return re.sub(r"\$\{(.+?)\}", lambda found: context.get(found[1], found[0]), text)
+
+    resolved = {key: resolve(v) if isinstance(v, str) else v for key, v in context.items()}
+    return Request(action=row.action, resource=resolve(scope.fill(row.resource)), context=resolved)
 
 
 def fulfilling(condition: Condition, scope: Scope) -> Context:
