@@ -66,7 +66,7 @@ config:
           role: primary
           replicas: 3
           memoryGib: 64
-          maxMemoryGib: 116
+          maxMemoryGib: 112
           allowedCidrs: [10.60.0.0/16]
         - name: dashboards
           role: secondary

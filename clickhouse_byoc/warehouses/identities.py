@@ -68,6 +68,17 @@ def describe_refusal(warehouse: Warehouse) -> str:
     )
 
 
+def describe_shortage(holders: Holders, warehouses: Sequence[Warehouse]) -> str:
+    """Says that no identity is free, and names the deleted warehouses that still have one."""
+    in_use = accounts_in_use(holders, warehouses)
+    left = [
+        f"{holder.partition('/')[0] or 'an unknown one'} has {account}"
+        for account, holder in sorted(holders.items())
+        if account not in in_use
+    ]
+    return f"{NONE_FREE} Of the deleted ones, {', '.join(left)}." if left else NONE_FREE
+
+
 def count_free(deployment: Deployment, holders: Holders, warehouses: Sequence[Warehouse]) -> int:
     """Returns how many more warehouses can be created. It is negative if some wait already."""
     taken = {*holders, *(each.service_account for each in warehouses)}

@@ -36,7 +36,7 @@ class CopyProtection:
         if names := some(".".join(copy) for copy, texts in policies.items() if texts):
             warnings.append(f"the row policies of {names} were set to those of the original")
         if names := some(sorted(revocations)):
-            warnings.append(f"rights that {names} lack on the original were revoked on the copy")
+            warnings.append(f"rights of {names} that the original does not give were revoked")
         return replace(state, warnings=tuple(warnings))
 
     def protect(self, copies: Copies) -> None:

@@ -94,6 +94,12 @@ NOT_IN_CLUSTER, UNFINISHED = "371", "341"
 SESSION_LOST = ("372", "373", NETWORK_ERROR)
 TABLE_CHANGES = (b"ALTER", b"DELETE", b"TRUNCATE", b"OPTIMIZE")
 SUBQUERIES_ALLOWED = {"allow_nondeterministic_mutations": "1"}
+CONSTRAINT_VIOLATED = "452"
+NO_SUBQUERIES = (
+    "A subquery or a dictionary in a mutation needs allow_nondeterministic_mutations, and a"
+    " constraint forbids this user a setting of the statement. Select the values first, and list"
+    " them in the statement. (SETTING_CONSTRAINT_VIOLATION)"
+)
 CONSTANTS_ONCE = {"mutations_execute_nondeterministic_on_initiator": "1"}
 
 
@@ -222,7 +228,10 @@ async def run_change(client: Client, statement: Statement) -> Answer:
     answer = await run_until_accepted(client, form)
     if answer.code == BAD_ARGUMENTS and form.settings == CONSTANTS_ONCE:
         text = only_on([client.replica], statement)  # each replica could get another result
-        return await run_until_accepted(client, Form(text, SUBQUERIES_ALLOWED))
+        form = Form(text, SUBQUERIES_ALLOWED)
+        answer = await run_until_accepted(client, form)
+    if answer.code == CONSTRAINT_VIOLATED and form.settings == SUBQUERIES_ALLOWED:
+        raise failure(CONSTRAINT_VIOLATED, NO_SUBQUERIES)
     return answer
 
 

@@ -82,10 +82,9 @@ def describe_failure(outcome: Outcome) -> str:
     elif outcome.operation is PLAN_OF_UP:
         what = f"planning the update of {outcome.stack}"
     done = sentence(outcome.progress.counts, outcome.operation.tense)
-    if outcome.result is Result.CANCELLED:
-        head = f"{what} was interrupted after {duration(outcome.seconds)}: {done}."
-    else:
-        head = f"{what} failed after {duration(outcome.seconds)}: {done}."
+    how = "was interrupted" if outcome.result is Result.CANCELLED else "failed"
+    head = f"{what} {how} after {duration(outcome.seconds)}"
+    head += f": {done}." if any(outcome.progress.counts.values()) else "."
     shown = failures(outcome)
     if outcome.result is Result.CANCELLED:
         shown = [each for each in shown if each.resource]

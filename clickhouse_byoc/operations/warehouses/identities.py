@@ -14,11 +14,11 @@ from clickhouse_byoc.operations.cluster import CONFIG_MAP, WAREHOUSE, Cluster
 from clickhouse_byoc.operations.facts import find_facts
 from clickhouse_byoc.warehouses.identities import (
     LEDGER,
-    NONE_FREE,
     REMEDY,
     Holders,
     awaits_identity,
     count_free,
+    describe_shortage,
     groups_that_share,
 )
 
@@ -29,10 +29,18 @@ def find_deployment(cluster: Cluster) -> Deployment:
 
 def free_identities(cluster: Cluster, deployment: Deployment, namespace: str = NAMESPACE) -> int:
     """Returns an upper bound if the caller may not read the ledger."""
-    holders: Holders = {}
-    with suppress(MissingPermissionError):  # the controller still refuses what cannot be given
-        holders = (cluster.find(CONFIG_MAP, LEDGER, namespace) or {}).get("data") or {}
+    holders = read_holders(cluster, namespace)
     return count_free(deployment, holders, list_warehouses(cluster, namespace))
+
+
+def read_holders(cluster: Cluster, namespace: str) -> Holders:
+    with suppress(MissingPermissionError):  # the controller still refuses what cannot be given
+        return (cluster.find(CONFIG_MAP, LEDGER, namespace) or {}).get("data") or {}
+    return {}
+
+
+def explain_shortage(cluster: Cluster, namespace: str = NAMESPACE) -> str:
+    return describe_shortage(read_holders(cluster, namespace), list_warehouses(cluster, namespace))
 
 
 def list_warehouses(cluster: Cluster, namespace: str = NAMESPACE) -> list[Warehouse]:
@@ -54,7 +62,7 @@ def describe_identities(cluster: Cluster) -> list[str]:
     ]
     is_full = deployment.identities and free_identities(cluster, deployment) < 1
     return (
-        [*lines, f"{NONE_FREE} A new warehouse or a restore needs one. {REMEDY}"]
+        [*lines, f"{explain_shortage(cluster)} A new warehouse or a restore needs one. {REMEDY}"]
         if is_full
         else lines
     )
@@ -74,4 +82,4 @@ def refuse_without_identity(cluster: Cluster, document: ReadOnlyDocument) -> Non
         and not is_scratch
         and free_identities(cluster, deployment, warehouse.namespace) < 1
     ):
-        raise OperationError(NONE_FREE, REMEDY)
+        raise OperationError(explain_shortage(cluster, warehouse.namespace), REMEDY)

@@ -39,6 +39,8 @@ SYSTEM_TABLES = (
     *("data_skipping_indices", "projections", "clusters", "macros"),
 )
 """Clients and the ingress read these. Other system tables hold the queries of all users."""
+SCHEMA_VIEWS = ("information_schema.*", "INFORMATION_SCHEMA.*")
+"""Migration and BI tools read these. They show only the user's own databases."""
 USERS = """
 SELECT name, toString(id) AS id, arrayMap(x -> toString(x), auth_type) AS methods
 FROM system.users ORDER BY name FORMAT JSONEachRow
@@ -87,7 +89,8 @@ def grant_access(name: str, access: UserAccess, databases: Sequence[str]) -> lis
         found.insert(0, f"ALTER USER {user} SETTINGS {OWN_ROWS_ONLY}")
     if not databases:
         found += [f"REVOKE ALL ON {own}.* FROM {user}" for own in ("system", LOCAL_DATABASE)]
-    tables = ", ".join(f"SELECT ON system.{each}" for each in SYSTEM_TABLES)
+    shown = (*(f"system.{each}" for each in SYSTEM_TABLES), *SCHEMA_VIEWS)
+    tables = ", ".join(f"SELECT ON {each}" for each in shown)
     return [*found, f"GRANT {tables}, CREATE TEMPORARY TABLE ON *.* TO {user}"]
 
 

@@ -25,6 +25,7 @@ from clickhouse_byoc.controller.clickhouse.sql_client import HttpSql
 from clickhouse_byoc.controller.cluster import Login, Peer
 from clickhouse_byoc.operations.sql.target import Target
 from clickhouse_byoc.sql import sources
+from clickhouse_byoc.warehouses.server.user_statements import OWN_ROWS_ONLY
 from tests.clickhouse.ingress import running_ingress
 from tests.clickhouse.processes import DEFAULT_PASSWORD, OPERATOR_PASSWORD, QueryError
 from tests.clickhouse.product_warehouse import SERVICES, product_warehouse
@@ -492,3 +493,11 @@ def test_an_attach_without_rows_fails_for_a_user_who_cannot_see_detached_data(la
         loader("ALTER TABLE months ATTACH PARTITION 1")
     loader("ALTER TABLE months ATTACH PARTITION 2")
     assert lab.on("a", "SELECT sum(m) FROM months") == "2"
+
+
+@pytest.mark.parametrize("way", PROTOCOLS)
+def test_a_user_who_may_not_mutate_with_subqueries_is_told_so(lab, way):
+    lab.sql(f"CREATE TABLE {lab.db}.kept (id UInt8) ORDER BY id")
+    user = lab.add_user(f"SELECT, ALTER DELETE ON {lab.db}.*", f"SETTINGS {OWN_ROWS_ONLY}")
+    with pytest.raises(ERRORS, match="A subquery or a dictionary in a mutation"):
+        lab.connect(way, user)("DELETE FROM kept WHERE id IN (SELECT max(id) FROM kept)")

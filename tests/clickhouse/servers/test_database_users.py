@@ -98,6 +98,15 @@ def test_a_user_may_do_what_its_level_says(server, users, access, databases):
     assert allowed == ALLOWED[access, databases]
 
 
+@pytest.mark.parametrize("access", UserAccess)
+@pytest.mark.parametrize("schema", ["information_schema", "INFORMATION_SCHEMA"])
+def test_tools_find_only_the_users_own_tables(server, users, access, schema):
+    _, password = users.create("app", access, ["granted"])
+    for view in ("tables", "columns"):
+        found = server.query(f"SELECT DISTINCT table_schema FROM {schema}.{view}", "app", password)
+        assert "granted" in found.split() and "other" not in found.split()
+
+
 DISK = "disk = disk(type = object_storage, object_storage_type = local, path = '{folder}/')"
 SUBQUERY = "ALTER TABLE granted.t UPDATE v = (SELECT any(v) FROM other.t) WHERE 1"
 LOOKUP = "dictGet('other.d', 'v', toUInt64(n))"

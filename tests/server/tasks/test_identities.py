@@ -18,10 +18,10 @@ from clickhouse_byoc.contract.stored_spec import restored_warehouse_spec
 from clickhouse_byoc.errors import OperationError
 from clickhouse_byoc.operations.backups.backups import Backups, Source
 from clickhouse_byoc.operations.cluster import SERVICE, WAREHOUSE
-from clickhouse_byoc.operations.warehouses.identities import describe_identities
+from clickhouse_byoc.operations.warehouses.identities import describe_identities, list_warehouses
 from clickhouse_byoc.operations.warehouses.warehouses import Warehouses
 from clickhouse_byoc.server.database.tables.infrastructure import Infrastructure, Run
-from clickhouse_byoc.warehouses.identities import REMEDY
+from clickhouse_byoc.warehouses.identities import NONE_FREE, REMEDY, describe_shortage
 from tests.deployment_facts import deployment_facts
 from tests.server.conftest import Api
 from tests.server.provisioning.infrastructures import STACK_FILE
@@ -61,6 +61,15 @@ def test_without_a_free_identity_every_way_is_refused_and_leaves_nothing(full: L
     assert REMEDY in describe_identities(full.cluster)[-1]
     backups.drill(Source(backup="good"), "lake", "trial")
     assert full.object("trial", WAREHOUSE)["spec"]["serviceAccount"] == ACCOUNT
+
+
+def test_deleted_warehouses_that_keep_an_identity_are_named(full: Lake) -> None:
+    existing = list_warehouses(full.cluster)
+    holders = {ACCOUNT: f"lake/{existing[0].uid}"}
+    assert describe_shortage(holders, existing) == NONE_FREE
+    holders |= {"byoc-servers-7": "gone/1", "byoc-servers-8": "/"}
+    named = "gone has byoc-servers-7, an unknown one has byoc-servers-8."
+    assert describe_shortage(holders, existing).endswith(f"deleted ones, {named}")
 
 
 def test_the_control_plane_adds_identities_to_its_own_infrastructure(
