@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from functools import cache
 
+from clickhouse_byoc.contract.declared.record import DECLARED, record_text
 from clickhouse_byoc.contract.loss import ACKNOWLEDGE_LOSS
 from clickhouse_byoc.contract.names import API_VERSION, DISCARD, GROUP
 from clickhouse_byoc.contract.verification import labels_of
@@ -100,6 +101,12 @@ def with_three_copies(world: World) -> None:
     warehouse["spec"]["disk"] = "objectStorage"
     record_sharing(world.kube)
     world.controller = lambda _: answer_pass(warehouse, copies=3)
+
+
+def with_drift(world: World) -> None:
+    service = world.document("Service", "main")
+    declared = {"replicas": service["spec"]["replicas"] + 1}
+    service["metadata"].setdefault("annotations", {})[DECLARED] = record_text(declared)
 
 
 def with_lost_parts(world: World) -> None:

@@ -50,6 +50,7 @@ CASES = (
     Case("warehouse acknowledge-loss lake", "acknowledge-loss", given.with_lost_parts),
     Case("warehouse consolidate lake --yes", None),
     Case("warehouse consolidate lake", "PATCH services/reader", given.with_three_copies),
+    Case("warehouse reapply lake", "services/main", given.with_drift),
     Case("service delete main --yes", None),
     Case("service delete main", "DELETE services/main", given.without_reader),
     Case("replica discard r00000 --yes", None, given.with_one_replica),

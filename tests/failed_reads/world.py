@@ -111,8 +111,10 @@ class World:
         if request.method == "DELETE":
             self.changes.append(f"DELETE {plural}/{name[0]}")
             del self.kube.documents[key]
-        if request.method == "PATCH":
+        if request.method == "PATCH" and "dryRun" not in request.url.params:
             change = json.loads(request.content)
+            if isinstance(change, list):  # a JSON patch, whose last operation replaces the spec
+                change = {"spec": change[-1]["value"]}
             fields = [*change.get("metadata", {}).get("annotations", ()), *change]
             self.changes.append(f"PATCH {plural}/{name[0]} {' '.join(fields)}")
             merge(document, change)

@@ -13,8 +13,11 @@ SECOND = {
     "maintenanceWindow": {"weekday": "Sun", "startHourUtc": 0},
     "services": [
         {"name": "etl", "role": "primary", "tls": {"secret": "etl-tls"}, "serverConfig": OWN}
+        | {"scaling": {"horizontal": {"minReplicas": 3, "maxReplicas": 4}}}
+        | {"schedule": [{"name": "day", "at": "08:00", "replicas": 4}]}
     ],
     "serverConfig": OWN,
+    "backup": {"bucket": {"name": "acme-backups"}},
 }
 INSIDE: Document = {
     "destinations": [{"name": "kafka", "cidrs": ["192.168.8.0/24"], "ports": [9092]}],
@@ -93,6 +96,29 @@ VALUES: Mapping[str, Sequence[Any]] = {
     "warehouses[].volumeGib": [200],
     "warehouses[].seeding": [True, False],
     "warehouses[].garbage": ["delete", "ignore"],
+    **{
+        f"warehouses[].{key}": [value]
+        for key, value in {
+            "displayName": "Other",
+            "backup.startTime": "03:00",
+            "backup.bucket.name": "other-backups",
+            "backup.bucket.path": "other",
+            "backup.bucket.region": "eu-west-1",
+            "backup.bucket.roleArn": "arn:aws:iam::111111111111:role/ClickHouseAccessRole-a",
+            "backup.bucket.roleSessionName": "other",
+            "backup.bucket.credentialsSecret": "other",
+            "backup.bucket.expiryDays": 90,
+            "services[].displayName": "Other",
+            "services[].settings": {"max_threads": 4},
+            "services[].tags": {"team": "data"},
+            "services[].schedule[].name": "other",
+            "services[].schedule[].at": "09:00",
+            "services[].schedule[].until": "18:00",
+            "services[].schedule[].timeZone": "Europe/Berlin",
+            "services[].schedule[].days": ["Mon"],
+            "services[].schedule[].memoryGib": 8,
+        }.items()
+    },
     "warehouses[].services[].name": ["other"],
     "warehouses[].services[].role": [
         Edits({"warehouses.0.services.0.role": "secondary",
