@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
 from clickhouse_byoc.contract.declared.keys import KEYS, Values, find_key, section_of
@@ -47,6 +47,14 @@ def read_objects(cluster: Cluster, namespace: str, warehouse: str | None = None)
         return [*cluster.list(WAREHOUSE, namespace), *services]
     own = (each for each in services if warehouse_name_of(each) == warehouse)
     return [existing_object(cluster, WAREHOUSE, warehouse, namespace), *own]
+
+
+def find_objects(
+    cluster: Cluster, namespace: str, names: Iterable[tuple[str, str]]
+) -> list[Document]:
+    """Returns the objects that exist, given kinds and names. The role for plans may not list."""
+    found = (cluster.find(KINDS[kind], name, namespace) for kind, name in names if kind in KINDS)
+    return list(filter(None, found))
 
 
 def plan_reapplication(documents: Sequence[Document]) -> list[Reapplication]:

@@ -10,7 +10,7 @@ from clickhouse_byoc.contract.declared import record
 from clickhouse_byoc.contract.names import NAMESPACE
 from clickhouse_byoc.infra.state_layers import OWN_OBJECTS, resource_of
 from clickhouse_byoc.operations.clouds import cloud_of_types
-from clickhouse_byoc.operations.declared import read_objects
+from clickhouse_byoc.operations.declared import find_objects
 from clickhouse_byoc.operations.deployments.audit_log import AuditLog, Who
 from clickhouse_byoc.operations.deployments.deployment import Deployment
 from clickhouse_byoc.operations.deployments.events import Change
@@ -53,9 +53,9 @@ def find_key_drift(deployment: Deployment) -> list[Changed]:
         if each["type"].startswith(OWN_OBJECTS) and "id" in each
     }
     found = []
-    for live in read_objects(deployment.cluster(), NAMESPACE) if urns else ():
-        urn = urns.get((live["kind"], live["metadata"]["name"]))
-        if urn and (keys := tuple(each.as_drift() for each in record.find_drift(live))):
+    for live in find_objects(deployment.cluster(), NAMESPACE, urns) if urns else ():
+        urn = urns[live["kind"], live["metadata"]["name"]]
+        if keys := tuple(each.as_drift() for each in record.find_drift(live)):
             found.append(Changed(resource=resource_of(urn), change=Change.UPDATE, properties=keys))
     return found
 

@@ -1,4 +1,4 @@
-"""Completes the steps of warehouses and services, whose specs Pulumi ignores: decision 0191."""
+"""Completes the steps of declared objects, whose specs Pulumi ignores: decision 0191."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from clickhouse_byoc.contract.stored_spec import stored_spec
 from clickhouse_byoc.costs.estimates import cost_of_service, size_of
 from clickhouse_byoc.costs.prices import HOURS_PER_MONTH, CloudRates, Rates, read_prices
 from clickhouse_byoc.infra.state_layers import WAREHOUSES
-from clickhouse_byoc.operations.declared import read_objects
+from clickhouse_byoc.operations.declared import find_objects
 from clickhouse_byoc.operations.deployments.deployment import Deployment
 from clickhouse_byoc.operations.deployments.events import Change
 from clickhouse_byoc.operations.facts import find_facts
@@ -30,7 +30,10 @@ def complete_steps(
     if not any(map(is_declared_update, steps)):
         return steps, []
     cluster = deployment.cluster()
-    objects = read_objects(cluster, NAMESPACE)
+    names = {identify(each.new) for each in steps if is_declared_update(each)}
+    objects = find_objects(cluster, NAMESPACE, sorted(names))
+    priced = {("Warehouse", warehouse_name_of(e)) for e in objects if e["kind"] == "Service"}
+    objects += find_objects(cluster, NAMESPACE, sorted(priced - names))
     steps, rates = (
         tuple(with_live_spec(s, objects) for s in steps),
         list_prices(find_facts(cluster)),
