@@ -101,9 +101,10 @@ class AccessSync:
         now = current(self.entities, self.configured)
         if now != self.here:
             self.entities.notify()
-        for identity in now.keys() - self.here.keys() | {
-            known for known in self.here if known in now and now[known] != self.here[known]
-        }:
+        edited = {known for known in self.here if known in now and now[known] != self.here[known]}
+        if edited:  # dropping a user edits its policies, which another replica may have dropped
+            edited &= store.load().keys()
+        for identity in now.keys() - self.here.keys() | edited:
             store.put(identity, now[identity])
             self.here[identity] = self.there[identity] = now[identity]
         for identity in self.here.keys() - now.keys():
