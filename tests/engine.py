@@ -4,7 +4,7 @@
     assert seen.one("aws:ec2/vpc:Vpc").inputs["cidrBlock"] == "10.0.0.0/16"
 
 Inputs are the provider's (camelCase), with secrets opened and their paths in `secret_paths`. With
-`preview=True` every computed output is unknown, as in the preview of a stack that does not exist.
+`preview=True` every computed output is unknown, except of the resources that are in `state`.
 """
 
 # ruff: noqa: N802 (the names of the protocol's calls)
@@ -231,7 +231,7 @@ class MemoryMonitor:
             return resource_pb2.RegisterResourceResponse(urn=urn)
         state = struct_pb2.Struct()
         state.CopyFrom(request.object)
-        if self.preview:
+        if self.preview and not any(each["urn"] == urn for each in self.state):
             return resource_pb2.RegisterResourceResponse(urn=urn, object=state)
         computed = computed_outputs(request.type, request.name, inputs)
         computed |= self.outputs.get(request.type, {})

@@ -8,7 +8,7 @@ import pulumi
 from pulumi_aws import iam
 
 from clickhouse_byoc.components.aws.tags import Tags
-from clickhouse_byoc.components.aws.waiting import once
+from clickhouse_byoc.components.waiting import once
 from clickhouse_byoc.permissions.aws.ci.pipelines import Pipelines
 from clickhouse_byoc.permissions.aws.ci.roles import access_trust
 from clickhouse_byoc.permissions.aws.documents import to_json

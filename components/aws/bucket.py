@@ -9,7 +9,7 @@ from pulumi_aws import s3
 
 from clickhouse_byoc.components.aws.bucket_policy import Closed, bucket_policy
 from clickhouse_byoc.components.aws.tags import Tags
-from clickhouse_byoc.components.aws.waiting import once
+from clickhouse_byoc.components.waiting import once
 from clickhouse_byoc.permissions.aws.documents import to_json
 from clickhouse_byoc.permissions.aws.names import Scope
 from clickhouse_byoc.permissions.names import BucketPurpose

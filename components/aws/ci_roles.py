@@ -8,7 +8,7 @@ from pulumi_aws import iam
 
 from clickhouse_byoc.components.aws.boundary import Boundary, BoundaryArgs
 from clickhouse_byoc.components.aws.tags import Tags
-from clickhouse_byoc.components.aws.waiting import once
+from clickhouse_byoc.components.waiting import once
 from clickhouse_byoc.permissions.aws.ci.pipelines import Pipelines
 from clickhouse_byoc.permissions.aws.ci.roles import PURPOSES, CiRole, role_name, rows_of, trust_of
 from clickhouse_byoc.permissions.aws.documents import document, to_json

@@ -13,6 +13,7 @@ from clickhouse_byoc.components.aws.addons import Addons, AddonsArgs
 from clickhouse_byoc.components.aws.api_access import ApiAccess, ApiAccessArgs
 from clickhouse_byoc.components.aws.cluster_access import ClusterAccess, ClusterAccessArgs
 from clickhouse_byoc.components.aws.eks_releases import Addon, Support
+from clickhouse_byoc.components.aws.inventory import CLUSTER
 from clickhouse_byoc.components.aws.kubeconfig import kubeconfig
 from clickhouse_byoc.components.aws.node_pool import (
     NodeGroup,
@@ -23,6 +24,7 @@ from clickhouse_byoc.components.aws.node_pool import (
 )
 from clickhouse_byoc.components.aws.pod_identities import PodIdentities, PodIdentitiesArgs
 from clickhouse_byoc.components.aws.tags import Tags
+from clickhouse_byoc.components.recorded import find_recorded
 from clickhouse_byoc.components.skipped import unknown_if_skipped
 from clickhouse_byoc.permissions.aws.deployment.roles import RoleFeature
 from clickhouse_byoc.permissions.aws.names import Scope
@@ -54,7 +56,7 @@ class ClusterArgs:
     node_image: str | None = None
     support: Support = Support.STANDARD
     subnet_ids: Mapping[str, pulumi.Input[str]]
-    """Private subnets, by zone."""
+    """Private subnets, by zone. Add new zones at the end."""
     api_allowed_cidrs: tuple[IPv4Network, ...]
     """Networks that may reach the API server over the internet. If empty, it has no public
     endpoint."""
@@ -162,7 +164,7 @@ class Cluster(pulumi.ComponentResource):
             },
             upgrade_policy={"support_type": args.support.value},
             vpc_config={
-                "subnet_ids": list(args.subnet_ids.values()),
+                "subnet_ids": choose_control_plane_subnets(args),
                 "endpoint_private_access": True,
                 "security_group_ids": self._admit_networks(),
                 "endpoint_public_access": bool(args.api_allowed_cidrs),
@@ -281,6 +283,13 @@ class Cluster(pulumi.ComponentResource):
             external_id=assumed.external_id if assumed else None,
             profile=assumed.profile if assumed else None,
         )
+
+
+def choose_control_plane_subnets(args: ClusterArgs) -> list[pulumi.Input[str]]:
+    """Returns the subnets of the zones that the cluster was created in. EKS accepts no others."""
+    recorded = find_recorded(CLUSTER.type, name=args.scope.cluster_name)
+    held = recorded.get("vpcConfig", {}).get("subnetIds") or args.subnet_ids
+    return list(args.subnet_ids.values())[: len(held)]
 
 
 def kept_by(args: ClusterArgs) -> Iterator[str]:

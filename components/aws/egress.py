@@ -8,7 +8,7 @@ from pulumi_aws import ec2
 
 from clickhouse_byoc.components.aws.hub import HubAttachment, HubAttachmentArgs, HubTarget
 from clickhouse_byoc.components.aws.tags import Tags
-from clickhouse_byoc.components.aws.waiting import once
+from clickhouse_byoc.components.waiting import once
 from clickhouse_byoc.permissions.aws.names import Scope
 
 ANYWHERE = "0.0.0.0/0"

@@ -16,6 +16,9 @@ CHECKED = date(2026, 10, 12)
 OTHER_DAY = "BYOC_SUPPORT_DAY"
 """A variable with the date to use instead of today's, so that tests do not age."""
 CALENDAR = "https://docs.aws.amazon.com/eks/latest/userguide/kubernetes-versions.html"
+ROLLBACK = (
+    "EKS can roll an upgrade back by one version within 7 days: see docs/kubernetes-upgrades.md"
+)
 
 CLOSED_ZONE_IDS = frozenset({"use1-az3", "usw1-az2", "cac1-az3"})
 """Zones in which EKS does not support cluster subnets.

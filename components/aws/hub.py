@@ -7,7 +7,7 @@ import pulumi
 from pulumi_aws import ec2transitgateway, ram
 
 from clickhouse_byoc.components.aws.tags import Tags
-from clickhouse_byoc.components.aws.waiting import once
+from clickhouse_byoc.components.waiting import once
 from clickhouse_byoc.permissions.aws.names import Scope
 
 

@@ -8,7 +8,7 @@ import pulumi
 from pulumi_aws import ec2, vpc
 
 from clickhouse_byoc.components.aws.tags import Tags
-from clickhouse_byoc.components.aws.waiting import once
+from clickhouse_byoc.components.waiting import once
 from clickhouse_byoc.contract.destinations import PortRange
 
 SERVICE_PORTS = (8443, 9440)

@@ -8,8 +8,8 @@ import pulumi
 from pulumi_aws import ec2, vpc
 
 from clickhouse_byoc.components.aws.tags import Tags
-from clickhouse_byoc.components.aws.waiting import once
 from clickhouse_byoc.components.skipped import unknown_if_skipped
+from clickhouse_byoc.components.waiting import once
 from clickhouse_byoc.permissions.aws.names import Scope
 
 

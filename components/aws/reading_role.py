@@ -8,7 +8,7 @@ from pulumi_aws import iam
 
 from clickhouse_byoc.components.aws.boundary import Boundary, BoundaryArgs, BoundaryKind
 from clickhouse_byoc.components.aws.tags import Tags
-from clickhouse_byoc.components.aws.waiting import once
+from clickhouse_byoc.components.waiting import once
 from clickhouse_byoc.permissions.aws.documents import Document, document, to_json
 from clickhouse_byoc.permissions.aws.names import Scope
 from clickhouse_byoc.permissions.aws.reading import PURPOSE, READING_ROWS, reading_role_name

@@ -7,6 +7,7 @@ import pulumi
 from pulumi_gcp import dns, projects, serviceaccount, storage
 
 from clickhouse_byoc.components.skipped import unknown_if_skipped
+from clickhouse_byoc.components.waiting import once
 from clickhouse_byoc.permissions.gcp.deployment import (
     BUCKET_ROLES,
     COLLECTOR,
@@ -81,7 +82,7 @@ class Accounts(pulumi.ComponentResource):
             ).member
             for role in account.project_roles
         ]
-        return pulumi.Output.all(unknown_if_skipped(made.email), *granted).apply(first)
+        return once(unknown_if_skipped(made.email), granted)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -186,7 +187,3 @@ def principal(
 def short(role: str) -> str:
     """objectUser for roles/storage.objectUser."""
     return role.rpartition(".")[2]
-
-
-def first(values: list[str]) -> str:
-    return values[0]

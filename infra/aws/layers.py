@@ -177,7 +177,7 @@ def create_cluster(
             server_accounts=find_pool(config, opts),
             node_image=cluster.node_image,
             support=support_to_request(cluster.version.value, today()),
-            subnet_ids=network.private_subnet_ids,
+            subnet_ids={zone: network.private_subnet_ids[zone] for zone in config.network.zones},
             api_allowed_cidrs=cluster.api_public_cidrs,
             vpc_id=network.vpc_id,
             api_private_cidrs=scope.api_networks(config),

@@ -105,6 +105,10 @@ def site(folder: Path, cli: Path) -> Iterator[Site]:
             document=document,
             refusals=refusals,
             changes=CHANGES,
+            additions={
+                "network.zones": [*document["network"]["zones"], f"{document['region']}d"],
+                "storage.spareIdentities": 11,
+            },
             grow=grow,
             pools=pools,
             check_values=check_values,

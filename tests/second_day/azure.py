@@ -18,6 +18,10 @@ POOL_LIST = [
     {"name": "workload", "purpose": "workload", "vmSize": "Standard_D8s_v5"},
 ]
 FIRST = STACK | {"cluster": STACK["cluster"] | {"version": "1.35", "nodePools": POOL_LIST}}
+ADDITIONS = {
+    "cluster.nodePools": [*POOL_LIST, POOL_LIST[1] | {"name": "more"}],
+    "storage.spareIdentities": 4,
+}
 CHANGES = {
     "tags": {"team": "platform"},
     "cluster.version": "1.36",
@@ -76,6 +80,7 @@ def site(folder: Path, cli: Path) -> Iterator[Site]:
             document=FIRST,
             refusals=refusals,
             changes=CHANGES,
+            additions=ADDITIONS,
             grow=grow,
             pools=pools,
             check_values=check_values,

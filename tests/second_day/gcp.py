@@ -16,6 +16,10 @@ POOL_LIST = [
     {"name": "workload", "purpose": "workload", "machineType": "n4-standard-8"},
 ]
 FIRST = {key: value for key, value in WHOLE.items() if key != "access"}
+ADDITIONS = {
+    "cluster.nodePools": [*POOL_LIST, POOL_LIST[1] | {"name": "more"}],
+    "storage.spareIdentities": 4,
+}
 CHANGES = {
     "labels.team": "platform",
     "encryption.rotationDays": 90,
@@ -70,6 +74,7 @@ def site(folder: Path, cli: Path) -> Iterator[Site]:
             document=deployment.document,
             refusals=refusals,
             changes=CHANGES,
+            additions=ADDITIONS,
             grow=grow,
             pools=pools,
             check_values=check_values,

@@ -45,6 +45,8 @@ class Site:
     refusals: Refusals
     changes: Mapping[str, Any]
     """Together they update each kind of resource."""
+    additions: Mapping[str, Any]
+    """They add resources that existing ones wait for."""
     grow: Callable[[], None]
     """As the autoscaler does, to 6 nodes in each pool."""
     pools: Callable[[], dict[str, tuple[int, int, int]]]

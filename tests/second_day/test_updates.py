@@ -48,6 +48,22 @@ def test_the_second_day(cloud: str, tmp_path: Path) -> None:
     assert find_updated_kinds(cloud) - refused == set()
 
 
+@pytest.mark.parametrize("cloud", CLOUDS)
+def test_a_plan_has_the_steps_of_its_update(cloud: str, tmp_path: Path) -> None:
+    """tests/infra/fixed/test_plans.py does this in memory for every key."""
+    with CLOUDS[cloud](tmp_path, Path(program("pulumi"))) as site:
+        site.pulumi_up().check()
+        for edits in (site.additions, site.changes):
+            site.change(edits)
+            planned = list_steps(site.preview(tmp_path / "plan.json"))
+            assert planned and list_steps(site.up(tmp_path / "plan.json")) == planned
+
+
+def list_steps(outcome: Outcome) -> set[tuple[str, str]]:
+    succeeds(outcome)
+    return {(each.resource.urn, each.change.name) for each in outcome.progress.changed}
+
+
 def keep_nodes_that_came_after_the_plan(site: Site, plan: Path) -> None:
     site.change(limits(3, 12))
     assert site.preview(plan).progress.warnings == []

@@ -3,7 +3,7 @@ anything is planned."""
 
 from collections.abc import Iterator
 
-from clickhouse_byoc.components.aws.eks_releases import minor
+from clickhouse_byoc.components.aws.eks_releases import ROLLBACK, minor
 from clickhouse_byoc.contract.separation import separate_account
 from clickhouse_byoc.infra.aws import scope
 from clickhouse_byoc.infra.aws.fixed.recorded import LOG_BUCKET, REPLICA_BUCKET, RecordedSettings
@@ -22,6 +22,7 @@ def forbidden_changes(was: RecordedSettings, wanted: AwsStackConfig) -> Iterator
         return
     yield from vpc(was, wanted)
     yield from zones(was, wanted)
+    yield from control_plane_zones(was, wanted)
     yield from cluster(was, wanted)
     yield from roles(was, wanted)
     encryption = wanted.encryption
@@ -92,6 +93,18 @@ def zones(was: RecordedSettings, wanted: AwsStackConfig) -> Iterator[Problem]:
     yield problem("network.zones", ", ".join(now), wrong, right)
 
 
+def control_plane_zones(was: RecordedSettings, wanted: AwsStackConfig) -> Iterator[Problem]:
+    """Refuses to move the control plane in an own VPC. It uses the first zones of the list."""
+    own, held, now = wanted.network.vpc, was.control_plane_subnets, wanted.network.zones
+    if own is None:
+        return
+    moved = [zone for zone in now[len(held) :] if own.private_subnets[zone] in held]
+    if moved or len(now) < len(held):
+        wrong = "would change the zones of the control plane, which EKS refuses"
+        right = f"List the zones of {', '.join(held)} first, followed by new zones"
+        yield problem("network.zones", ", ".join(now), wrong, right)
+
+
 def cluster(was: RecordedSettings, wanted: AwsStackConfig) -> Iterator[Problem]:
     config = wanted.cluster
     if was.service_cidr is not None and was.service_cidr != str(config.service_cidr):
@@ -114,9 +127,9 @@ def version(running: str, wanted: str) -> Iterator[Problem]:
     yield problem(
         "cluster.version",
         wanted,
-        f"is older than the control plane, {running}, which cannot be downgraded."
+        f"is older than the control plane, {running}, and an update does not go back."
         " AWS upgrades it automatically when support for a version ends",
-        f'Use "{running}": nodes and add-ons follow',
+        f'Use "{running}": nodes and add-ons follow. {ROLLBACK}',
     )
 
 

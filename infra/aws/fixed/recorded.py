@@ -45,6 +45,7 @@ class RecordedSettings:
     zones: tuple[str, ...] = ()
     """The zones are in the order of their private subnets' addresses, which is the original
     order."""
+    control_plane_subnets: tuple[str, ...] = ()
     service_cidr: str | None = None
     kubernetes: str | None = None
     made_roles: bool = False
@@ -74,6 +75,7 @@ def recorded_settings(resources: Iterable[Resource]) -> RecordedSettings | None:
         made_cidr=first_values(held, VPC.type).get("cidrBlock"),
         own_vpc=first_values(held, OWN_NETWORK).get("vpc_id") if cluster else None,
         zones=tuple(zones(held)),
+        control_plane_subnets=tuple((cluster.get("vpcConfig") or {}).get("subnetIds") or ()),
         service_cidr=text_at(cluster, "kubernetesNetworkConfig", "serviceIpv4Cidr"),
         kubernetes=cluster.get("version"),
         made_roles=bool(cluster and of_type(held, ROLES)),

@@ -15,6 +15,7 @@ from clickhouse_byoc.components.aws.addon_fit import Misfit, addon_set, chosen_m
 from clickhouse_byoc.components.aws.addons import ADDONS
 from clickhouse_byoc.components.aws.eks_releases import (
     ADDON_VERSIONS,
+    ROLLBACK,
     Addon,
     is_newer_than_table,
     minor,
@@ -85,8 +86,8 @@ def refuse_version(running: RunningVersions, version: str) -> None:
         )
     if minor(version) < minor(running.control_plane):
         raise UpgradeError(
-            f"The control plane runs {running.control_plane}, and EKS cannot downgrade"
-            f" it to {version}. Restore a backup into a new deployment instead."
+            f"The control plane runs {running.control_plane}, and an update does not go back to"
+            f" {version}. {ROLLBACK}. Otherwise, restore a backup into a new deployment."
         )
 
 

@@ -72,6 +72,19 @@ class LocalEksBackend(EKSBackend):
             "publicAccessCidrs": request.get("publicAccessCidrs") or (["0.0.0.0/0"] * public),
         }
 
+    def require_same_zones(self, cluster: LocalCluster, subnet_ids: list[str]) -> None:
+        """https://docs.aws.amazon.com/eks/latest/userguide/network-reqs.html"""
+        held, wanted = (
+            sorted({subnet.availability_zone for subnet in self.existing_subnets(ids)})
+            for ids in (cluster.resources_vpc_config["subnetIds"], subnet_ids)
+        )
+        if wanted != held:
+            raise invalid(
+                f"Provided subnets belong to the AZs '{','.join(wanted)}'. But they should belong"
+                f" to the exact set of AZs '{','.join(held)}' in which subnets were provided during"
+                " cluster creation."
+            )
+
     def existing_subnets(self, ids: list[str]) -> list[Any]:
         try:
             return list(self.ec2.describe_subnets(subnet_ids=ids)) if ids else []

@@ -76,6 +76,8 @@ class LocalEksResponse(EKSResponse):
 
     def update_cluster_config(self) -> ActionResult:
         cluster = self.eks_backend.cluster(self.request["name"])
+        if subnet_ids := self.request.get("resourcesVpcConfig", {}).get("subnetIds"):
+            self.eks_backend.require_same_zones(cluster, subnet_ids)
         return self.record_update(
             cluster.updates, cluster_update.update_config(cluster, self.request)
         )

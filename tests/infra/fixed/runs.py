@@ -26,13 +26,19 @@ OUTPUTS = {
 }
 
 
-def deployed(config: AnyConfig, before: Run | None = None) -> Run:
+def deployed(config: AnyConfig, before: Run | None = None, *, preview: bool = False) -> Run:
     create = support_of(config.cloud).onboard if config.is_onboarding else deploy
     gc.disable()  # collections and debug lines take half of a run's time
     try:
         with patch.object(pulumi.log, "debug", lambda *_, **__: None):
             state = before.state if before else ()
-            return run(lambda: create(config), lookups=LOOKUPS, outputs=OUTPUTS, state=state)
+            return run(
+                lambda: create(config),
+                lookups=LOOKUPS,
+                outputs=OUTPUTS,
+                state=state,
+                preview=preview,
+            )
     finally:
         gc.enable()
         gc.collect(0)

@@ -27,7 +27,7 @@ DEPLOYED = [(cloud, name) for cloud, cases in CLOUDS.items() for name in cases.d
 ROTATIONS = {"encryption.tdeKey", "encryption.tdeKeyArn"}
 """From the customer's key to another: the controller re-encrypts the data keys."""
 UNSUPPORTED = {
-    "cluster.version": "EKS cannot downgrade",
+    "cluster.version": "nodes have to go back before the control plane",
     "network.vpc": "EKS cannot move a cluster to another VPC",
     "network.vpc.id": "the same",
     "network.podsCidr": "Google cannot change a range that a cluster uses",

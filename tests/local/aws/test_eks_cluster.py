@@ -189,6 +189,24 @@ def test_a_zone_that_is_closed_to_eks_is_refused(aws: LocalAws, world: EksWorld)
     assert refused.value.response["Error"]["Code"] == "UnsupportedAvailabilityZoneException"
 
 
+def test_a_control_plane_gets_other_subnets_only_in_its_zones(world: EksWorld) -> None:
+    name, ec2 = world.create_cluster()["name"], world.aws.client("ec2")
+    region = ec2.meta.region_name
+    in_b, in_c = (
+        ec2.create_subnet(
+            VpcId=world.vpc, CidrBlock=f"10.9.{index}.0/24", AvailabilityZone=region + letter
+        )["Subnet"]["SubnetId"]
+        for index, letter in enumerate("bc", start=200)
+    )
+    for refused in ([*world.subnets, in_c], [world.subnets[0], in_c]):
+        with pytest.raises(ClientError, match=f"exact set of AZs '{region}a,{region}b'"):
+            world.eks.update_cluster_config(name=name, resourcesVpcConfig={"subnetIds": refused})
+    moved = [world.subnets[0], in_b]
+    world.eks.update_cluster_config(name=name, resourcesVpcConfig={"subnetIds": moved})
+    cluster = world.eks.describe_cluster(name=name)["cluster"]
+    assert cluster["resourcesVpcConfig"]["subnetIds"] == moved
+
+
 def test_a_private_network_is_refused_at_the_public_address(world: EksWorld) -> None:
     """https://github.com/search?q=%22not+allowed+in+publicAccessCidrs%22&type=code quotes it."""
     config = {"subnetIds": world.subnets, "publicAccessCidrs": ["10.1.0.0/24"]}

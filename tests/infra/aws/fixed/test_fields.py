@@ -42,6 +42,14 @@ def with_zones(*zones: str) -> Document:
     return changed("network.zones", list(zones))
 
 
+def with_own_zones(*zones: str) -> Document:
+    document = changed("network.vpc.privateSubnets.us-east-1d", "subnet-0000000d", OWN_VPC)
+    return changed("network.zones", list(zones), document)
+
+
+RUNNING = replace(
+    OWN, control_plane_subnets=tuple(OWN_VPC["network"]["vpc"]["privateSubnets"].values())
+)
 CASES: Mapping[str, tuple[RecordedSettings, Document, list[str]]] = {
     "nothing changed": (MADE, GOOD, []),
     "nothing changed in an own VPC": (OWN, OWN_VPC, []),
@@ -56,6 +64,8 @@ CASES: Mapping[str, tuple[RecordedSettings, Document, list[str]]] = {
     ),
     "a zone more at the end": (MADE, with_zones(*ZONES, "us-east-1d"), []),
     "a zone more in front": (MADE, with_zones("us-east-1d", *ZONES), ["network.zones"]),
+    "an own zone more at the end": (RUNNING, with_own_zones(*ZONES, "us-east-1d"), []),
+    "an own zone more in front": (RUNNING, with_own_zones("us-east-1d", *ZONES), ["network.zones"]),
     "a zone less": (
         replace(MADE, zones=(*ZONES, "us-east-1d")), GOOD, ["network.zones"],
     ),

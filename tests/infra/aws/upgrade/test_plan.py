@@ -85,7 +85,7 @@ def test_nodes_that_were_left_behind_are_brought_along() -> None:
 
 
 REFUSED = {
-    "back": (running("1.35"), to("1.34"), "cannot downgrade it to 1.34"),
+    "back": (running("1.35"), to("1.34"), "back to 1.34. EKS can roll an upgrade back"),
     "nowhere": (running("1.35"), to("next"), "no tested add-ons"),
     "add-ons that do not fit": (
         running("1.34"), to("1.35", coredns="v1.11.4-eksbuild.1"), "addonVersions.coredns",
