@@ -19,6 +19,7 @@ LOOKUPS = {
     **engine_azure_outputs.LOOKUPS,
     **plan.LOOKUPS,
     "gcp:compute/getForwardingRules:getForwardingRules": RULES,
+    "aws:eks/getNodeGroup:getNodeGroup": {"scalingConfigs": [{"desiredSize": 1}]},
     "aws:iam/getPolicy:getPolicy": {"tags": {}},  # no boundary of a deployment
 }
 OUTPUTS = {
