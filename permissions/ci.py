@@ -15,11 +15,13 @@ ISSUERS = {CiSystem.GITHUB: "token.actions.githubusercontent.com", CiSystem.GITL
 @dataclass(frozen=True, kw_only=True)
 class Jobs:
     system: CiSystem
+    """The CI system."""
     repository: str
     """ORGANIZATION/REPOSITORY, or GROUP/PROJECT."""
     environment: str
     """Its reviewers approve changes. The subject of GitLab's tokens only identifies the branch."""
     branch: str = "main"
+    """The branch whose jobs may apply changes."""
     issuer: str = ""
     """Host of a self-managed GitLab or GitHub Enterprise; empty for the public one."""
     ids: tuple[int, int] | None = None

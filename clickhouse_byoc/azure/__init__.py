@@ -3,6 +3,7 @@
 See docs/library.md.
 """
 
+from clickhouse_byoc.azure import inputs
 from clickhouse_byoc.azure.deployment import Deployment
 from clickhouse_byoc.azure.inputs import DeploymentArgs
 from clickhouse_byoc.infra.azure.provider import FEATURES as PROVIDER_FEATURES
@@ -21,4 +22,5 @@ __all__ = [
     "ServiceArgs",
     "Warehouse",
     "WarehouseArgs",
+    "inputs",
 ]

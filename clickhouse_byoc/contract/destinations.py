@@ -35,7 +35,9 @@ class DestinationError(InvalidRequestError):
 @dataclass(frozen=True)
 class PortRange:
     first: int
+    """The lowest port."""
     last: int
+    """The highest port, which may equal `first`."""
 
     @classmethod
     def parse(cls, text: int | str) -> "PortRange":
@@ -58,8 +60,11 @@ class Destination:
     """Allows each of the TCP ports in each of the networks."""
 
     name: str
+    """Names the destination in messages."""
     networks: tuple[IPv4Network, ...]
+    """The networks that may be reached."""
     ports: tuple[PortRange, ...]
+    """The TCP ports that may be reached."""
 
     def __post_init__(self) -> None:
         if not self.networks or not self.ports:  # in a network policy, an empty list means all

@@ -29,7 +29,9 @@ class Placement:
     """The nodes on which pods may run."""
 
     selector: Mapping[str, str] = field(default_factory=dict)
+    """Labels that the nodes must have."""
     tolerations: tuple[Mapping[str, str], ...] = ()
+    """Tolerations as in a pod's spec, with the keys key, operator, value and effect."""
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -6,6 +6,7 @@ See docs/library.md.
 from clickhouse_byoc.infra.library.errors import ArgumentError
 from clickhouse_byoc.infra.library.pipes import Pipe, PipeArgs
 from clickhouse_byoc.infra.library.warehouses import Service, ServiceArgs, Warehouse, WarehouseArgs
+from clickhouse_byoc.kubernetes import inputs
 from clickhouse_byoc.kubernetes.deployment import Deployment
 from clickhouse_byoc.kubernetes.inputs import DeploymentArgs
 
@@ -19,4 +20,5 @@ __all__ = [
     "ServiceArgs",
     "Warehouse",
     "WarehouseArgs",
+    "inputs",
 ]

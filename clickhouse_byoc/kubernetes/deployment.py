@@ -13,7 +13,11 @@ from clickhouse_byoc.infra.library.deployment import BaseDeployment
 from clickhouse_byoc.infra.registered import Registered
 from clickhouse_byoc.kubernetes.inputs import DeploymentArgs
 
-STAND_INS: StandIns = {"storage.serviceAccountAnnotations.*": "unknown-{}", **SHARED_STAND_INS}
+STAND_INS: StandIns = {
+    **{f"storage.{purpose}Bucket": "bucket-{}" for purpose in ("data", "backup", "monitoring")},
+    "storage.serviceAccountAnnotations.*": "unknown-{}",
+    **SHARED_STAND_INS,
+}
 
 
 class Deployment(BaseDeployment):

@@ -16,6 +16,12 @@ UNKNOWN_HOLDER = "/"
 """The folders of the account have objects from before the ledger, as after a lost cluster."""
 NONE_FREE = "Each identity for warehouses is in use, or still has data or backups of a deleted one."
 REMEDY = "Raise `byoc:storage.spareIdentities` in the stack file, and run `byoc up`."
+GUEST_REMEDY = "Raise `pod_identities` of the roles, and `byoc:storage.podIdentities` with it."
+
+
+def remedy_for(deployment: Deployment) -> str:
+    """Says how a deployment gets more identities."""
+    return GUEST_REMEDY if deployment.hosting else REMEDY
 
 
 def awaits_identity(deployment: Deployment, warehouse: Warehouse) -> bool:
@@ -59,9 +65,9 @@ def choose_account(
     return asked if is_unused and earlier_name in ("", warehouse.name) else None
 
 
-def describe_refusal(warehouse: Warehouse) -> str:
+def describe_refusal(deployment: Deployment, warehouse: Warehouse) -> str:
     if not warehouse.service_account:
-        return f"{NONE_FREE} {REMEDY}"
+        return f"{NONE_FREE} {remedy_for(deployment)}"
     return (
         f"The identity {warehouse.service_account} does not exist, or belongs to another warehouse."
         " Create the warehouse again without spec.serviceAccount."

@@ -31,15 +31,24 @@ class AccessArgs:
     """Parts that another stack has created are only referenced by name."""
 
     scope: Scope
+    """The name and the place from which the names of the resources follow."""
     tags: Tags
+    """Tags of the resources."""
     operator: Operator | None
+    """Who may assume the access roles from another account. None creates no such roles."""
     role_features: frozenset[RoleFeature]
+    """The optional features whose roles are created."""
     operator_features: frozenset[Feature] = frozenset(Feature)
+    """The optional permissions that the operator gets."""
     operator_phases: frozenset[Phase] = frozenset(Phase)
+    """The phases for which the operator gets a role."""
     longest_session: timedelta = timedelta(hours=1)
+    """The longest session of an access role."""
     make_operator_access: bool = True
     """Access roles and boundaries; an onboarding stack creates them for its deployment."""
     make_deployment_roles: bool = True
+    """Whether to create the roles for the nodes and pods of a `Cluster`. A cluster of your own
+    needs none of them."""
     pipelines: Pipelines | None = None
     """The CI system that plans and applies; its roles are created with the access roles."""
     reading_principal: str | None = None

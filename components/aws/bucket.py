@@ -27,10 +27,16 @@ class Lifecycle:
     """Days until objects expire; None to keep them."""
 
     incomplete_upload_days: int
+    """Days after which an unfinished upload is aborted."""
     noncurrent_days: int
+    """Days for which an old version of an object is kept."""
     expiry_days: int | None = None
+    """Days after which current objects are deleted. In `leftovers`, it would delete the data of
+    tables."""
     infrequent_days: int | None = None
+    """Days after which objects move to S3 Standard-IA."""
     archive_days: int | None = None
+    """Days after which objects move to S3 Glacier Instant Retrieval."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -38,7 +44,9 @@ class OnlyFromVpc:
     """Restricts object access to this VPC and the named roles."""
 
     vpc_id: pulumi.Input[str]
-    outside_role_arns: tuple[str, ...] = ()
+    """The VPC, which needs an endpoint for S3."""
+    outside_role_arns: tuple[pulumi.Input[str], ...] = ()
+    """Roles that may also reach the objects from elsewhere."""
 
 
 @dataclass(frozen=True, kw_only=True)

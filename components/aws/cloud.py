@@ -5,6 +5,7 @@ from urllib.parse import urlsplit
 
 import pulumi
 
+from clickhouse_byoc.clouds.aws.servers import ENDPOINT
 from clickhouse_byoc.components.aws.load_balancers import LoadBalancerController, load_balancers
 from clickhouse_byoc.components.aws.tags import tags_for_cluster
 from clickhouse_byoc.components.kubernetes.cloud import (
@@ -26,7 +27,8 @@ def aws_cloud(
     controller: LoadBalancerController = LoadBalancerController.CLOUD_PROVIDER,
     tags: Mapping[str, pulumi.Input[str]] | None = None,
 ) -> Cloud:
-    """Uses the account's default EBS key if no key is given. `tags` are the owner's."""
+    """Returns the `cloud` of an EKS cluster for the name `deployment`. Volumes get the account's
+    default key without `volumes_key_arn`. `controller` creates load balancers, with your `tags`."""
     owner = pulumi.Output.from_input(dict(tags)).apply(tags_for_cluster) if tags else None
     return Cloud(
         name="aws",
@@ -52,9 +54,9 @@ def route53(hosted_zone_id: pulumi.Input[str], region: str) -> DnsSolver:
     return DnsSolver(provider="route53", settings=settings)
 
 
-def s3(bucket: pulumi.Input[str], region: str, endpoint_url: str) -> ObjectStore:
-    """`endpoint_url` is the regional endpoint, such as https://s3.eu-west-1.amazonaws.com."""
-    endpoint = urlsplit(endpoint_url)
+def s3(bucket: pulumi.Input[str], region: str, endpoint_url: str | None = None) -> ObjectStore:
+    """Returns the value of `thanos` for a bucket of S3. `endpoint_url` replaces the region's."""
+    endpoint = urlsplit(endpoint_url or ENDPOINT.format(region=region))
     return ObjectStore(
         type="S3",
         bucket=bucket,

@@ -16,13 +16,19 @@ from clickhouse_byoc.permissions.aws.names import Scope
 @dataclass(frozen=True, kw_only=True)
 class EncryptionArgs:
     scope: Scope
+    """The name and the place from which the names of the resources follow."""
     tags: Tags
+    """Tags of the resources."""
     own_keys: Mapping[KeyPurpose, pulumi.Input[str]] = field(default_factory=dict)
     """ARNs of the customer's keys to use instead of new ones."""
     tde: bool = False
     """Whether servers encrypt data with their own data keys."""
+    purposes: frozenset[KeyPurpose] = frozenset(KeyPurpose)
+    """Limits the keys to these purposes, for example to that of the buckets."""
     rotation: timedelta = timedelta(days=365)
+    """How often KMS rotates the created keys."""
     deletion_window: timedelta = timedelta(days=30)
+    """How long a deleted key can still be restored."""
     protect_keys: bool = False
     """Whether Pulumi refuses to delete or replace the created keys."""
 
@@ -41,7 +47,7 @@ class Encryption(pulumi.ComponentResource):
             if spec.purpose in args.own_keys
             else self._create(f"{name}-{spec.purpose.value}", spec, args)
             for spec in KEYS
-            if args.tde or not spec.optional
+            if spec.purpose in args.purposes and (args.tde or not spec.optional)
         }
         self.register_outputs({"key_arns": {k.value: arn for k, arn in self.key_arns.items()}})
 

@@ -19,8 +19,11 @@ class FlowLogTarget:
     traffic: str
     """ALL or REJECT."""
     retention: timedelta
+    """How long CloudWatch keeps the logs."""
     role_arn: pulumi.Input[str]
+    """The role that delivers them: `flow-logs` in `role_arns` of `Access`."""
     key_arn: pulumi.Input[str]
+    """The KMS key of the log group."""
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -18,8 +18,6 @@ from clickhouse_byoc.components.aws.tags import Tags
 from clickhouse_byoc.permissions.aws.names import Scope
 from clickhouse_byoc.permissions.names import BucketPurpose
 
-OWN = (BucketPurpose.DATA, BucketPurpose.BACKUP, BucketPurpose.MONITORING)
-
 DEFAULT_COPY_DAYS = 60
 
 
@@ -28,8 +26,11 @@ class Replica:
     """The destination to which backups are copied."""
 
     region: str
+    """The region of the copies."""
     key_arn: pulumi.Input[str]
+    """Your KMS key in that region."""
     role_arn: pulumi.Input[str]
+    """The role with which S3 copies: `backup-replication` in `role_arns` of `Access`."""
     expiry_days: int | None = None
     """None means as long as backups, or `DEFAULT_COPY_DAYS`."""
 
@@ -37,25 +38,42 @@ class Replica:
 @dataclass(frozen=True, kw_only=True)
 class StorageArgs:
     scope: Scope
+    """The name and the place from which the names of the resources follow."""
     tags: Tags
+    """Tags of the resources."""
     key_arn: pulumi.Input[str]
+    """The KMS key that encrypts the objects, such as that of `Encryption` for buckets."""
     removal: Removal
+    """Whether a destroy may delete the buckets with their objects."""
     versioned: bool
+    """Whether deleted and overwritten objects are kept as old versions."""
     leftovers: Lifecycle
     """Settings for all buckets, plus retention of backups and metrics."""
     backup_days: int | None
-    metrics_days: int
+    """Days after which S3 deletes backups. None leaves that to the controller."""
+    metrics_days: int | None
+    """Days after which metrics expire. None creates no bucket for them."""
     backup_infrequent_days: int | None = None
+    """Days after which backups move to S3 Standard-IA."""
     backup_archive_days: int | None = None
+    """Days after which backups move to S3 Glacier Instant Retrieval."""
     backup_lock_days: int | None = None
+    """Days for which nobody can delete a backup, with S3 Object Lock in compliance mode."""
     access_log_days: int | None = None
     """None disables access logs."""
     vpc: OnlyFromVpc | None = None
+    """Restricts access to the objects to one VPC."""
     replica: Replica | None = None
+    """Copies backups to another region."""
+
+    @property
+    def purposes(self) -> tuple[BucketPurpose, ...]:
+        metrics = () if self.metrics_days is None else (BucketPurpose.MONITORING,)
+        return (BucketPurpose.DATA, BucketPurpose.BACKUP, *metrics)
 
 
 class Storage(pulumi.ComponentResource):
-    """The three buckets of a deployment, plus optional ones for access logs and copies."""
+    """Buckets for data and backups, and optional ones for metrics, access logs and copies."""
 
     bucket_names: Mapping[BucketPurpose, pulumi.Output[str]]
 
@@ -67,7 +85,7 @@ class Storage(pulumi.ComponentResource):
         self._child = pulumi.ResourceOptions(parent=self)
         names: dict[BucketPurpose, pulumi.Output[str]] = {}
         logs = self._create_log_bucket() if args.access_log_days is not None else None
-        buckets = {purpose: self._create(purpose, logs) for purpose in OWN}
+        buckets = {purpose: self._create(purpose, logs) for purpose in args.purposes}
         names |= {purpose: bucket.bucket_name for purpose, bucket in buckets.items()}
         if logs is not None:
             names[BucketPurpose.LOGS] = logs.bucket_name
@@ -84,7 +102,12 @@ class Storage(pulumi.ComponentResource):
         return Bucket(f"{self._name}-{purpose.value}", args, self._child)
 
     def _create_log_bucket(self) -> Bucket:
-        args = replace(self._described(BucketPurpose.LOGS), key_arn=None, vpc=None, log_sources=OWN)
+        args = replace(
+            self._described(BucketPurpose.LOGS),
+            key_arn=None,
+            vpc=None,
+            log_sources=self._args.purposes,
+        )
         return Bucket(f"{self._name}-logs", args, self._child)
 
     def _create_replica(self, replica: Replica, source: Bucket) -> BackupReplica:

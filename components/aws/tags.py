@@ -13,7 +13,9 @@ DRIVER_KEYS = re.compile(r"kubernetes\.io|KubernetesCluster$|ebs\.csi\.aws\.com/
 @dataclass(frozen=True, kw_only=True)
 class Tags:
     deployment: str
+    """The name of the deployment, as in the `Scope`."""
     owner: Mapping[str, str] = field(default_factory=dict)
+    """Your own tags."""
 
     def common(self) -> dict[str, str]:
         """The operator's permissions depend on the first tag."""

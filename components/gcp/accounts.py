@@ -6,6 +6,7 @@ from dataclasses import dataclass, field
 import pulumi
 from pulumi_gcp import dns, projects, serviceaccount, storage
 
+from clickhouse_byoc.components.errors import ConfigError
 from clickhouse_byoc.components.skipped import unknown_if_skipped
 from clickhouse_byoc.components.waiting import once
 from clickhouse_byoc.permissions.gcp.deployment import (
@@ -29,12 +30,18 @@ from clickhouse_byoc.permissions.names import BucketPurpose
 @dataclass(frozen=True, kw_only=True)
 class AccountsArgs:
     scope: Scope
+    """The name and the place from which the names of the resources follow."""
     features: frozenset[Needs]
+    """The optional features whose accounts and roles are created."""
     pod_identity: IdentityKind = IdentityKind.SERVICE_ACCOUNT
+    """Whether pods act as service accounts, or get their roles directly."""
     creators_of_nodes: Mapping[str, pulumi.Input[str]] = field(default_factory=dict)
     """Addresses of accounts that may create nodes, by ID; not needed with such a role in the
     project."""
+    only: frozenset[str] | None = None
+    """Limits the accounts to these, such as `metrics` for `Monitoring` in your own cluster."""
     after: tuple[pulumi.Resource, ...] = ()
+    """Resources that must exist first."""
 
 
 class Accounts(pulumi.ComponentResource):
@@ -50,7 +57,7 @@ class Accounts(pulumi.ComponentResource):
         super().__init__("byoc:gcp:Accounts", name, None, opts)
         self._name, self._scope = name, args.scope
         self._child = pulumi.ResourceOptions(parent=self, depends_on=list(args.after))
-        accounts = created_accounts(args.features, args.pod_identity)
+        accounts = limit_to(args.only, created_accounts(args.features, args.pod_identity))
         self.emails = {account.suffix: self._create(account) for account in accounts}
         for id_, email in args.creators_of_nodes.items():
             serviceaccount.IAMMember(
@@ -88,15 +95,21 @@ class Accounts(pulumi.ComponentResource):
 @dataclass(frozen=True, kw_only=True)
 class GrantsArgs:
     scope: Scope
+    """The name and the place from which the names of the resources follow."""
     features: frozenset[Needs]
+    """The optional features, as for `Accounts`."""
     emails: Mapping[str, pulumi.Input[str]]
     """The emails of the service accounts, by suffix. Pods without one get their roles directly."""
     bucket_names: Mapping[BucketPurpose, pulumi.Input[str]]
+    """The `bucket_names` of `Storage`."""
     dns_zone: pulumi.Input[str] | None = None
+    """The zone in Cloud DNS, which the feature DNS needs."""
     workload_pool: pulumi.Input[str]
     """This comes from the cluster, because the pool exists only once the project has a cluster."""
     project_number: pulumi.Input[str] | None = None
     """This is only needed for pods that get their roles directly."""
+    only: frozenset[str] | None = None
+    """Limits the grants to these accounts, like the same argument of `Accounts`."""
 
 
 class Grants(pulumi.ComponentResource):
@@ -112,7 +125,7 @@ class Grants(pulumi.ComponentResource):
         self._name, self._args = name, args
         self._child = pulumi.ResourceOptions(parent=self)
         members: dict[str, pulumi.Output[str]] = {}
-        for account in needed_accounts(args.features):
+        for account in limit_to(args.only, needed_accounts(args.features)):
             member = members[account.suffix] = self._member(account)
             for user in account.used_by if account.suffix in args.emails else ():
                 self._admit(account, user)
@@ -164,6 +177,16 @@ class Grants(pulumi.ComponentResource):
             member=member,
             opts=self._child,
         )
+
+
+def limit_to(
+    only: frozenset[str] | None, accounts: tuple[DeploymentAccount, ...]
+) -> tuple[DeploymentAccount, ...]:
+    suffixes = [each.suffix for each in accounts]
+    if missing := sorted((only or set()) - set(suffixes)):
+        right = f"with these arguments, there are: {', '.join(suffixes)}"
+        raise ConfigError("only", f"{missing[0]!r} is not an account; {right}")
+    return tuple(each for each in accounts if only is None or each.suffix in only)
 
 
 def pod(pool: pulumi.Input[str], user: KubernetesAccount) -> pulumi.Output[str]:

@@ -28,9 +28,13 @@ class Lifecycle:
     """Ages in days; None to keep objects as they are."""
 
     incomplete_upload_days: int
+    """Days after which an unfinished upload is aborted."""
     expiry_days: int | None = None
+    """Days after which objects are deleted."""
     nearline_days: int | None = None
+    """Days after which objects move to Nearline storage."""
     coldline_days: int | None = None
+    """Days after which objects move to Coldline storage."""
 
 
 @dataclass(frozen=True, kw_only=True)

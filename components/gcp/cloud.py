@@ -32,11 +32,13 @@ the deployment leaves the choice to GKE and allows both."""
 def gcp_cloud(
     scope: Scope,
     *,
-    features: frozenset[Needs],
+    features: frozenset[Needs] = frozenset(),
     identity: IdentityKind = IdentityKind.SERVICE_ACCOUNT,
-    disk_type: str,
-    volumes_key: pulumi.Input[str],
+    disk_type: str = "pd-balanced",
+    volumes_key: pulumi.Input[str] | None = None,
 ) -> Cloud:
+    """Returns the `cloud` of a GKE cluster. `scope`, `features` and `identity` are those of
+    `Accounts`. Volumes have the type `disk_type`, and Google's own key without `volumes_key`."""
     return Cloud(
         name=NAME,
         pod_identity=PodIdentity(
@@ -63,7 +65,8 @@ def identity_annotations(
     }
 
 
-def storage_class(disk_type: str, key_name: pulumi.Input[str]) -> StorageClass:
+def storage_class(disk_type: str, key_name: pulumi.Input[str] | None) -> StorageClass:
+    key = {} if key_name is None else {"disk-encryption-kms-key": key_name}
     performance = {
         "provisioned-throughput-on-create": "{mib_s}Mi",
         "provisioned-iops-on-create": "{iops}",
@@ -71,7 +74,7 @@ def storage_class(disk_type: str, key_name: pulumi.Input[str]) -> StorageClass:
     return StorageClass(
         name=disk_type,
         provisioner="pd.csi.storage.gke.io",
-        parameters={"type": disk_type, "disk-encryption-kms-key": key_name},
+        parameters={"type": disk_type, **key},
         performance=performance if disk_type.startswith("hyperdisk") else {},
     )
 
@@ -97,4 +100,5 @@ def cloud_dns(project: str, zone: pulumi.Input[str]) -> DnsSolver:
 
 
 def gcs(bucket: pulumi.Input[str]) -> ObjectStore:
+    """Returns the value of `thanos` for a bucket of Cloud Storage."""
     return ObjectStore(type="GCS", bucket=bucket, settings={})

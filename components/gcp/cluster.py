@@ -20,20 +20,33 @@ CONTROL_PLANE_LOGS = ("SYSTEM_COMPONENTS", "APISERVER", "CONTROLLER_MANAGER", "S
 @dataclass(frozen=True, kw_only=True)
 class ClusterArgs:
     scope: Scope
+    """The name and the place from which the names of the resources follow."""
     labels: Labels
+    """Labels of the resources."""
     subnet: Subnet
+    """The `subnet` of `Network`, or a description of your own."""
     zones: tuple[str, ...]
+    """The zones of the cluster."""
     release_channel: str
+    """GKE's release channel, such as REGULAR."""
     version: str | None = None
     """Lowest version of the control plane; None for the channel's default."""
     max_pods: int = 32
+    """The most pods on one node."""
     window: Window | None = None
+    """When GKE may upgrade the cluster; at any time if not set."""
     exclusions: tuple[Exclusion, ...] = ()
+    """Days on which GKE does not upgrade the cluster."""
     pools: tuple[NodePool, ...]
+    """The node pools."""
     node_account: pulumi.Input[str]
+    """The email of the nodes' service account: `node` in `emails` of `Accounts`."""
     secrets_key: pulumi.Input[str]
+    """The Cloud KMS key for Kubernetes Secrets."""
     volumes_key: pulumi.Input[str]
+    """The Cloud KMS key for the disks of nodes."""
     deletion_protection: bool = True
+    """Whether the provider refuses to delete the cluster."""
     accepts_kubernetes_tokens: bool = False
     """Whether tokens of Kubernetes service accounts work from outside, without IAM."""
     service_account: str | None = None

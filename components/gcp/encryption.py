@@ -16,7 +16,9 @@ from clickhouse_byoc.permissions.gcp.names import Scope
 @dataclass(frozen=True, kw_only=True)
 class EncryptionArgs:
     scope: Scope
+    """The name and the place from which the names of the resources follow."""
     labels: Labels
+    """Labels of the resources."""
     agents: Mapping[KeyPurpose, pulumi.Input[str]]
     """Google's service agent for each key, as an IAM member. Empty if the owner of the keys admits
     them."""
@@ -25,8 +27,13 @@ class EncryptionArgs:
     own_keys: Mapping[KeyPurpose, pulumi.Input[str]] = field(default_factory=dict)
     """Names of the customer's keys to use instead of new ones."""
     key_ring: str | None = None
+    """The name of the key ring to create. By default it follows from the scope."""
+    purposes: frozenset[KeyPurpose] = frozenset(KeyPurpose)
+    """Limits the keys to these purposes, for example to that of the buckets."""
     rotation: timedelta = timedelta(days=365)
+    """How often Cloud KMS rotates the created keys."""
     deletion_window: timedelta = timedelta(days=30)
+    """How long a destroyed version of a key can still be restored."""
     protect_keys: bool = False
     """Whether Pulumi refuses to delete or replace the created keys."""
 
@@ -42,7 +49,11 @@ class Encryption(pulumi.ComponentResource):
         super().__init__("byoc:gcp:Encryption", name, None, opts)
         self._name, self._args = name, args
         self._child = pulumi.ResourceOptions(parent=self)
-        wanted = [each for each in KeyPurpose if args.data_keys or each is not KeyPurpose.TDE]
+        wanted = [
+            each
+            for each in KeyPurpose
+            if each in args.purposes and (args.data_keys or each is not KeyPurpose.TDE)
+        ]
         missing = [purpose for purpose in wanted if purpose not in args.own_keys]
         ring = self._create_ring() if missing else None
         self.key_names = {

@@ -14,15 +14,21 @@ class Window:
     weekdays: tuple[str, ...]
     """Two letters each, such as SU."""
     start_hour_utc: int
+    """The hour at which the window opens, from 0 to 23."""
     hours: int
+    """The length of the window."""
 
 
 @dataclass(frozen=True, kw_only=True)
 class Exclusion:
     name: str
+    """The name of the exclusion in GKE."""
     first_day: date
+    """The first day without upgrades, in UTC."""
     last_day: date
+    """The last day without upgrades, in UTC."""
     scope: str
+    """NO_UPGRADES, NO_MINOR_UPGRADES or NO_MINOR_OR_NODE_UPGRADES."""
 
 
 def maintenance_policy(

@@ -20,19 +20,29 @@ class Subnet:
     """The network of a cluster. The ranges are names of the subnetwork's secondary ranges."""
 
     network: pulumi.Input[str]
+    """The ID of the VPC network."""
     subnetwork: pulumi.Input[str]
+    """The ID of the nodes' subnetwork."""
     pods_range: pulumi.Input[str]
+    """The name of the secondary range for pods."""
     services_range: pulumi.Input[str]
+    """The name of the secondary range for Services."""
 
 
 @dataclass(frozen=True, kw_only=True)
 class NetworkArgs:
     scope: Scope
+    """The name and the place from which the names of the resources follow."""
     labels: Labels
+    """Labels of the resources."""
     nodes: IPv4Network
+    """The address range of nodes."""
     pods: IPv4Network
+    """The address range of pods."""
     services: IPv4Network
+    """The address range of Services."""
     nat_addresses: int = 1
+    """Number of public addresses of Cloud NAT."""
     flow_log_share: float = 0.5
     """Share of the connections to log; 0 to log none."""
 

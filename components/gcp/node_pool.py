@@ -22,8 +22,11 @@ TIMEOUTS = pulumi.CustomTimeouts(update="24h", delete="24h")
 @dataclass(frozen=True, kw_only=True)
 class Taint:
     key: str
+    """The key of the taint."""
     effect: str
+    """NO_SCHEDULE, PREFER_NO_SCHEDULE or NO_EXECUTE."""
     value: str = ""
+    """The value of the taint."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -31,19 +34,31 @@ class NodePool:
     """The configuration of a pool. Numbers of nodes are for all zones together."""
 
     name: str
+    """The name of the pool in the cluster."""
     purpose: Pool
+    """Whether the nodes run ClickHouse, or everything else."""
     machine_type: str
+    """The machine type, such as n2-standard-8."""
     zones: tuple[str, ...]
+    """The zones of the nodes."""
     min_nodes: int
+    """The lowest number of nodes."""
     max_nodes: int
+    """The highest number of nodes."""
     volume_gib: int
+    """Size of each node's boot disk."""
     disk_type: str
+    """Type of the boot disks, such as pd-balanced."""
     max_surge: int = 1
+    """Nodes that an upgrade may add."""
     max_unavailable: int = 0
+    """Nodes that may be missing during an upgrade."""
     labels: Mapping[str, str] = field(default_factory=dict)
+    """Your own Kubernetes labels of the nodes."""
     taints: tuple[Taint, ...] = ()
     """The owner's taints, which are added to ours."""
     is_arm: bool = False
+    """Whether the machine type has ARM processors."""
 
 
 @dataclass(frozen=True, kw_only=True)

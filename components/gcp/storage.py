@@ -14,13 +14,21 @@ from clickhouse_byoc.permissions.names import BucketPurpose
 @dataclass(frozen=True, kw_only=True)
 class StorageArgs:
     scope: Scope
+    """The name and the place from which the names of the resources follow."""
     labels: Labels
+    """Labels of the resources."""
     key_name: pulumi.Input[str]
+    """The Cloud KMS key that encrypts the objects, such as that of `Encryption` for buckets."""
     removal: Removal
+    """Whether a destroy may delete the buckets with their objects."""
     backups: Lifecycle
-    metrics_days: int
+    """The lifecycle of backups. Its limit for unfinished uploads applies to all buckets."""
+    metrics_days: int | None
+    """Days after which metrics expire. None creates no bucket for them."""
     soft_delete_days: int = 7
+    """Days for which a deleted object can be restored."""
     backup_lock_days: int | None = None
+    """Days for which a retention policy keeps backups from being deleted."""
 
 
 class Storage(pulumi.ComponentResource):
@@ -34,6 +42,7 @@ class Storage(pulumi.ComponentResource):
         self.bucket_names = {
             purpose: Bucket(f"{name}-{purpose.value}", bucket(args, purpose), child).bucket_name
             for purpose in lifecycles(args)
+            if purpose is not BucketPurpose.MONITORING or args.metrics_days is not None
         }
         self.register_outputs({p.value: bucket for p, bucket in self.bucket_names.items()})
 

@@ -124,6 +124,8 @@ class Guest:
 
 @dataclass(frozen=True, kw_only=True)
 class Cloud:
+    """What differs between clouds in a cluster. `aws_cloud` and `gcp_cloud` return one."""
+
     name: str
     pod_identity: PodIdentity
     storage_class: StorageClass

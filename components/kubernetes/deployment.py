@@ -8,7 +8,13 @@ from typing import TYPE_CHECKING
 from clickhouse_byoc.components.earlier_arguments import earlier_name
 from clickhouse_byoc.components.errors import ConfigError
 from clickhouse_byoc.components.kubernetes.cloud import Cloud
-from clickhouse_byoc.components.kubernetes.names import Feature, ImageName, ServiceAccount
+from clickhouse_byoc.components.kubernetes.names import (
+    WITH_PODS,
+    Feature,
+    ImageName,
+    Namespace,
+    ServiceAccount,
+)
 from clickhouse_byoc.contract.destinations import Destination
 from clickhouse_byoc.contract.server_cloud import StorageType
 
@@ -26,6 +32,7 @@ class Addresses:
     """Address range of Services; the API server has the first address. None if it is only known to
     be inside `vpc_cidrs`."""
     api_server_port: int = 443
+    """The API server's own port. Port 443 is always allowed."""
     pod_cidr: str | None = None
     """Address range of pods, if they have their own."""
 
@@ -47,10 +54,15 @@ class Deployment:
     """A deployment, as seen by the components in its cluster."""
 
     name: str
+    """A name for the labels of objects and metrics."""
     cloud: Cloud
+    """The result of `aws_cloud` or `gcp_cloud`."""
     region: str
+    """The region of the cluster."""
     account: str
+    """The ID of the cluster's account or project."""
     addresses: Addresses
+    """The cluster's address ranges, for network policies."""
     features: frozenset[Feature] = frozenset({Feature.MONITORING})
     """Installed parts, so that network policies allow connections between them."""
     images: Mapping[str, str] = field(default_factory=dict)
@@ -60,6 +72,20 @@ class Deployment:
     """Memory of the largest replica that fits on a node; None if it is not known."""
     destinations: tuple[Destination, ...] = ()
     """What servers and pipes may connect to, besides port 443."""
+
+    @property
+    def has_platform(self) -> bool:
+        """Whether the cluster has the controller and its custom resources."""
+        return True
+
+    @property
+    def monitored_namespaces(self) -> tuple[Namespace, ...]:
+        return WITH_PODS
+
+    @property
+    def storage_class_name(self) -> str:
+        guest = self.cloud.guest
+        return guest.hosting.storage_class if guest else self.cloud.storage_class.name
 
     @property
     def unmatched_pod_cidr(self) -> str | None:

@@ -1,7 +1,7 @@
 """Kubernetes permissions of our programs: rows with reasons, and the roles that grant them."""
 
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any
 
 import pulumi
@@ -34,6 +34,13 @@ def rights_with(features: frozenset[Feature], rights: tuple[Right, ...]) -> tupl
     """Omits permissions for the ingress if it is not installed."""
     absent = set() if Feature.INGRESS in features else {Namespace.INGRESS}
     return tuple(right for right in rights if not absent & set(right.namespaces))
+
+
+def rights_in(namespaces: tuple[Namespace, ...], rights: tuple[Right, ...]) -> tuple[Right, ...]:
+    """Moves the permissions that have namespaces to these. Those for the whole cluster stay."""
+    return tuple(
+        replace(each, namespaces=namespaces) if each.namespaces else each for each in rights
+    )
 
 
 @dataclass(frozen=True, kw_only=True)

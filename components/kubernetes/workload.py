@@ -1,9 +1,9 @@
 """The definition of a workload, and what all objects of a component share."""
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import timedelta
-from typing import Any
+from typing import Any, Protocol, runtime_checkable
 
 import pulumi
 
@@ -62,3 +62,21 @@ class Children:
             depends_on=[*self.after, *after],
             ignore_changes=ignore_changes,
         )
+
+
+@runtime_checkable
+class Provides(Protocol):
+    """A `Foundation`, which creates each namespace and class when it is first needed."""
+
+    def provide(self, names: Sequence[str]) -> list[pulumi.Resource]: ...
+
+
+def with_foundation(
+    after: tuple[pulumi.Resource, ...], *needed: str
+) -> tuple[pulumi.Resource, ...]:
+    """Replaces a `Foundation` among the resources with its objects of these names."""
+    return tuple(
+        resource
+        for each in after
+        for resource in (each.provide(needed) if isinstance(each, Provides) else (each,))
+    )

@@ -8,6 +8,7 @@ import pulumi
 
 from clickhouse_byoc.clouds.cloud import VARIABLE
 from clickhouse_byoc.clouds.kubernetes.bucket_access import KEY, KEY_ID
+from clickhouse_byoc.components.aws.cloud import POD_IDENTITY_AGENT
 from clickhouse_byoc.components.kubernetes import cloud
 from clickhouse_byoc.components.kubernetes.deployment import Addresses
 from clickhouse_byoc.components.kubernetes.names import (
@@ -17,6 +18,7 @@ from clickhouse_byoc.components.kubernetes.names import (
 )
 from clickhouse_byoc.components.kubernetes.platform import Buckets
 from clickhouse_byoc.contract.hosting import AUTHORITY_FILE, BUCKET_FOLDER, BUCKET_SECRET
+from clickhouse_byoc.contract.separation import pool_accounts
 from clickhouse_byoc.infra.cloud_facts import CloudFacts
 from clickhouse_byoc.infra.config.kubernetes.stack import KubernetesStackConfig
 from clickhouse_byoc.infra.kubernetes.owner_secrets import (
@@ -40,7 +42,8 @@ def cloud_facts(config: KubernetesStackConfig, secrets: Secrets) -> CloudFacts:
         cloud=cloud.Cloud(
             name=config.cloud.value,
             pod_identity=cloud.PodIdentity(
-                agent=None, annotations=dict.fromkeys(BUCKET_USERS, annotations)
+                agent=POD_IDENTITY_AGENT if storage.pod_identities else None,
+                annotations=dict.fromkeys(BUCKET_USERS, annotations),
             ),
             storage_class=cloud.StorageClass(
                 name=cluster.storage_class, provisioner="", parameters={}
@@ -74,6 +77,10 @@ def cloud_facts(config: KubernetesStackConfig, secrets: Secrets) -> CloudFacts:
             backup=storage.backup_bucket,
             monitoring=storage.monitoring_bucket or "",
             backup_expiry_days=storage.backup_expiry_days,
+            identities=tuple(
+                (each, storage.data_bucket, storage.backup_bucket)
+                for each in pool_accounts(storage.pod_identities)
+            ),
         ),
         metrics_store=metrics_store(config, secrets),
         private_networks=networks,
@@ -140,6 +147,8 @@ def metrics_store(config: KubernetesStackConfig, secrets: Secrets) -> cloud.Obje
         "insecure": url.scheme == "http",
         "bucket_lookup_type": "path",
     }
+    if storage.pod_identities:
+        settings["aws_sdk_auth"] = True
     if storage.ca_file:
         settings["http_config"] = {"tls_config": {"ca_file": f"{BUCKET_FOLDER}/{AUTHORITY_FILE}"}}
     with_keys = {"AWS_SHARED_CREDENTIALS_FILE": f"{BUCKET_FOLDER}/{THANOS_KEYS}"}

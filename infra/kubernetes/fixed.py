@@ -4,7 +4,7 @@ from collections.abc import Iterable, Iterator
 
 from clickhouse_byoc.infra.config.kubernetes.stack import KubernetesStackConfig
 from clickhouse_byoc.infra.config.problem import Problem
-from clickhouse_byoc.infra.fixed.refusal import mismatches
+from clickhouse_byoc.infra.fixed.refusal import mismatches, problem
 from clickhouse_byoc.infra.fixed.state import Resource, first_values, text_at
 
 CLUSTER = "byoc:kubernetes:Cluster"
@@ -27,4 +27,8 @@ def forbidden_changes(
 ) -> Iterator[Problem]:
     recorded = first_values(standing, CLUSTER)
     wanted = fixed_values(config).items()
-    return mismatches(*((key, text_at(recorded, "fixed", key), value) for key, value in wanted))
+    yield from mismatches(*((key, text_at(recorded, "fixed", key), value) for key, value in wanted))
+    count, held = config.storage.pod_identities, int(recorded.get("podIdentities", 0))
+    if count < held:
+        wrong = f"is less than the existing deployment's {held}, and warehouses may use any of them"
+        yield problem("storage.podIdentities", count, wrong, f"Use {held} or more")

@@ -21,7 +21,7 @@ from clickhouse_byoc.infra.kubernetes.enforcement import enforcement_result
 from clickhouse_byoc.infra.kubernetes.network_checks import k3s_balancer_results, network_results
 from clickhouse_byoc.infra.kubernetes.owner_secrets import read_secrets
 from clickhouse_byoc.infra.kubernetes.ownership import conflict, find_existing, shared_names
-from clickhouse_byoc.infra.kubernetes.role_checks import role_results
+from clickhouse_byoc.infra.kubernetes.role_checks import agent_results, role_results
 from clickhouse_byoc.infra.log_store import all_warehouses
 from clickhouse_byoc.infra.preflight.account_check import AccountCheck, CheckResult, Group, Outcome
 from clickhouse_byoc.infra.preflight.finding import ok, problem, unknown, warning
@@ -144,6 +144,8 @@ class Checker:
 
     def role(self) -> Iterator[CheckResult]:
         """Another webhook may give pods their token, so `byoc up` does not insist on this."""
+        if self.config.storage.pod_identities:
+            return agent_results(self.api)
         return role_results(self.api, self.config.storage.service_account_annotations)
 
     def issuer(self) -> Iterator[CheckResult]:

@@ -9,10 +9,13 @@ from pulumi.runtime import settings
 from pulumi.runtime.proto.resource_pb2_grpc import ResourceMonitorStub
 
 from clickhouse_byoc.clouds.kubernetes.bucket_access import BucketAccess
+from clickhouse_byoc.components.aws.server_accounts import ServerAccounts, ServerAccountsArgs
+from clickhouse_byoc.contract.separation import pool_accounts
 from clickhouse_byoc.errors import InvalidRequestError, OperationError
 from clickhouse_byoc.infra.cluster_layers import (
     advertised_pattern,
     create_cluster_layers,
+    deployment,
     endpoint_outputs,
 )
 from clickhouse_byoc.infra.config.kubernetes.stack import KubernetesStackConfig
@@ -65,7 +68,10 @@ class Cluster(pulumi.ComponentResource):
         checked = pulumi.ResourceOptions(depends_on=inspection.apply(lambda _: []))
         super().__init__(CLUSTER, nested_name("existing-cluster", opts), None, opts.merge(checked))
         self.kubeconfig: pulumi.Output[str] = inspection.apply(kubeconfig_of)
-        self.register_outputs({"kubeconfig": self.kubeconfig, "fixed": fixed_values(config)})
+        pool = {"podIdentities": count} if (count := config.storage.pod_identities) else {}
+        self.register_outputs(
+            {"kubeconfig": self.kubeconfig, "fixed": fixed_values(config), **pool}
+        )
 
 
 def deploy(
@@ -92,7 +98,16 @@ def deploy(
     inside = pulumi.ResourceOptions(parent=parent, providers=[kubernetes])
     platform = create_cluster_layers(config, facts, auth_key, inside)
     seeds = pulumi.ResourceOptions(parent=parent, provider=kubernetes)
-    create_warehouses(all_warehouses(config), [platform], seeds)
+    before: list[pulumi.Resource] = [platform]
+    if pool := pool_accounts(config.storage.pod_identities):
+        args = ServerAccountsArgs(
+            deployment=deployment(config, facts),
+            warehouses=(),
+            pool=pool,
+            after=platform.foundation,
+        )
+        before.append(ServerAccounts(nested_name("servers", inside), args, inside))
+    create_warehouses(all_warehouses(config), before, seeds)
     return Registered(
         outputs={
             "deployment": config.name,
@@ -103,7 +118,7 @@ def deploy(
             "endpoints": endpoint_outputs(platform),
         },
         kubernetes=kubernetes,
-        before_warehouses=[platform],
+        before_warehouses=before,
         host_pattern=advertised_pattern(config),
     )
 

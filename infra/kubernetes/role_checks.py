@@ -1,4 +1,4 @@
-"""Checks IAM roles for service accounts (IRSA), as far as the cluster shows them."""
+"""Checks the roles of pods on EKS (IRSA or Pod Identity), as far as the cluster shows them."""
 
 import re
 from collections.abc import Iterator, Mapping
@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping
 from clickhouse_byoc.components.kubernetes.names import Namespace, ServiceAccount
 from clickhouse_byoc.infra.kubernetes.api import Api
 from clickhouse_byoc.infra.preflight.account_check import CheckResult
-from clickhouse_byoc.infra.preflight.finding import problem, unknown
+from clickhouse_byoc.infra.preflight.finding import problem, unknown, warning
 
 AREA = "buckets"
 PREFIX = "eks.amazonaws.com/"
@@ -15,6 +15,7 @@ ROLE_ARN = re.compile(r"arn:aws[-a-z]*:iam::\d{12}:role/[\w+=,.@/-]+")
 WEBHOOKS = "/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations"
 WEBHOOK_NAME = re.compile(r"iam-for-pods|pod-identity-webhook")
 """Its name on EKS, and in its own manifests for other clusters."""
+AGENT = "/apis/apps/v1/namespaces/kube-system/daemonsets/eks-pod-identity-agent"
 DISCOVERY = "/.well-known/openid-configuration"
 BUCKET_USERS = {
     ServiceAccount.CONTROLLER: Namespace.SYSTEM,
@@ -43,3 +44,10 @@ def role_results(api: Api, annotations: Mapping[str, str]) -> Iterator[CheckResu
     issuer = (api.find(DISCOVERY) or {}).get("issuer", "of the cluster")
     right = f"It must trust the OIDC provider {issuer} for {', '.join(SUBJECTS)}"
     yield unknown(AREA, role, "Only pods can assume it, so its trust policy is not checked", right)
+
+
+def agent_results(api: Api) -> Iterator[CheckResult]:
+    """The nodes of EKS Auto Mode have the agent built in, so a missing one is only a warning."""
+    if not api.find(AGENT):
+        right = "Install the add-on eks-pod-identity-agent, unless the cluster uses EKS Auto Mode"
+        yield warning(AREA, "Pod Identity", "The cluster does not run its agent", right)

@@ -28,6 +28,7 @@ class PipeArgs(PipeSettings):
     service: Service | str
     """The service that loads the rows: a `Service`, or the name of a service of `deployment`."""
     deployment: NotRequired[BaseDeployment]
+    """The `Deployment` of the service, if `service` is a name."""
     name: NotRequired[str]
     """The name of the pipe. It defaults to the name of the resource."""
     credentials: NotRequired[Mapping[str, pulumi.Input[str]]]

@@ -14,6 +14,7 @@ from clickhouse_byoc.infra.warehouses import create_service, create_warehouse
 
 class WarehouseArgs(WarehouseSettings):
     deployment: BaseDeployment
+    """The `Deployment` in which the warehouse runs."""
     name: NotRequired[str]
     """The name of the warehouse. It defaults to the name of the resource."""
 
@@ -72,6 +73,7 @@ class Warehouse(pulumi.ComponentResource):
 
 class ServiceArgs(ServiceSettings):
     warehouse: Warehouse
+    """The warehouse whose tables the service queries."""
     name: NotRequired[str]
     """The name of the service. It defaults to the name of the resource."""
 

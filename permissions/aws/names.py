@@ -31,10 +31,15 @@ class Scope:
     """Values for the placeholders in permission patterns."""
 
     name: str
+    """The name of the deployment, which begins the names of its resources."""
     region: str
+    """The AWS region."""
     account: str
+    """The 12-digit ID of the AWS account."""
     partition: str = "aws"
+    """The partition in ARNs: aws, aws-cn or aws-us-gov."""
     access_role: str = "ClickHouseManagementRole"
+    """The name with which the operator's roles begin."""
     operator_account: str = ""
     """The operator's account; empty if there is no operator."""
     hosted_zone: str = "*"
@@ -56,7 +61,10 @@ class Scope:
 
     @property
     def cluster_arn(self) -> str:
-        return f"arn:{self.partition}:eks:{self.region}:{self.account}:cluster/{self.cluster_name}"
+        return self.arn_of_cluster(self.cluster_name)
+
+    def arn_of_cluster(self, name: str) -> str:
+        return f"arn:{self.partition}:eks:{self.region}:{self.account}:cluster/{name}"
 
     @property
     def operator_boundary_name(self) -> str:

@@ -17,9 +17,11 @@ class Operator:
     """The operator, from the perspective of the customer's account."""
 
     account: str
+    """The 12-digit ID of the operator's AWS account."""
     principal: str
     """Name pattern of the roles that may assume the access role."""
     external_id: str
+    """The agreed value that the operator must send to assume a role."""
     is_owner: bool = False
     """The account's own team runs the deployment. It needs no external ID, and without a pattern,
     the account's own policies decide who may assume the role."""
@@ -68,9 +70,11 @@ def web_identity_trust(provider_arn: str, issuer: str, subjects: tuple[str, ...]
     )
 
 
-def pod_trust(scope: Scope, namespace: str, service_account: str, others: str = "") -> Document:
-    """Trusts EKS Pod Identity, for one service account in this cluster, and for those that match
-    the pattern `others`."""
+def pod_trust(
+    scope: Scope, namespace: str, service_account: str, others: str = "", cluster: str = ""
+) -> Document:
+    """Trusts EKS Pod Identity, for one service account, and for those that match the pattern
+    `others`. `cluster` names another cluster than the deployment's own."""
     key = "aws:RequestTag/kubernetes-service-account"
     return _trust(
         {"Service": "pods.eks.amazonaws.com"},
@@ -82,7 +86,7 @@ def pod_trust(scope: Scope, namespace: str, service_account: str, others: str = 
                 **({} if others else {key: service_account}),
             },
             **({"StringLike": {key: [service_account, others]}} if others else {}),
-            "ArnEquals": {"aws:SourceArn": scope.cluster_arn},
+            "ArnEquals": {"aws:SourceArn": scope.arn_of_cluster(cluster or scope.cluster_name)},
         },
     )
 

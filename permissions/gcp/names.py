@@ -16,7 +16,9 @@ class Scope:
     name: str
     """Unique in the project, because service accounts and buckets have no region in their names."""
     region: str
+    """The Google Cloud region."""
     project: str
+    """The ID of the project."""
 
     @property
     def prefix(self) -> str:

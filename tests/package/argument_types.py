@@ -1,12 +1,14 @@
 """The types of the library's arguments, written from the configuration models.
 
-Editors and type checkers need them as source. They have no defaults and no checks.
+Editors and type checkers need them as source. They have descriptions, but no checks.
 """
 
 from __future__ import annotations
 
+import re
 import subprocess
 import sys
+import textwrap
 from collections.abc import Iterator
 from datetime import date
 from enum import Enum
@@ -32,11 +34,11 @@ from clickhouse_byoc.infra.config.stack import AwsStackConfig
 from clickhouse_byoc.infra.config.warehouses import ServiceConfig, WarehouseConfig
 from clickhouse_byoc.infra.library.arguments import SHARED_STAND_INS
 from clickhouse_byoc.infra.library.deployment import NO_ARGUMENTS
-from clickhouse_byoc.infra.library.errors import all_sections
+from clickhouse_byoc.infra.library.errors import all_sections, python_words
 from clickhouse_byoc.kubernetes.deployment import STAND_INS as KUBERNETES
 
 PROJECT = Path(__file__).parents[2]
-HEAD = '''"""Types of {}. docs/configuration.md describes each field.
+HEAD = '''"""Types of {}. docs/configuration.md has the default of each field.
 
 Generated from infra/config by `python -m tests.package.reference_pages`.
 """
@@ -67,29 +69,34 @@ PLAIN = {NoneType: "None", IPv4Network: "str | IPv4Network", date: "str | date"}
 def sources() -> dict[Path, str]:
     inputs = {field_of(AwsStackConfig, pattern) for pattern in SHARED_STAND_INS}
     shared = [text for each in dict.fromkeys(SHARED) for text in classes(each, inputs)]
+    pipes = list(record_classes("PipeSettings", PIPE))
     files = {
         "infra/library/inputs.py": [HEAD.format("arguments on every cloud"), *shared],
-        "clickhouse_byoc/aws/inputs.py": of_cloud(AwsStackConfig, AWS),
-        "clickhouse_byoc/gcp/inputs.py": of_cloud(GcpStackConfig, GCP),
-        "clickhouse_byoc/azure/inputs.py": of_cloud(AzureStackConfig, AZURE),
-        "clickhouse_byoc/kubernetes/inputs.py": of_cloud(KubernetesStackConfig, KUBERNETES),
-        "infra/library/pipe_inputs.py": [PIPE_HEAD, *record_classes("PipeSettings", PIPE)],
+        "clickhouse_byoc/aws/inputs.py": of_cloud(AwsStackConfig, AWS, pipes),
+        "clickhouse_byoc/gcp/inputs.py": of_cloud(GcpStackConfig, GCP, pipes),
+        "clickhouse_byoc/azure/inputs.py": of_cloud(AzureStackConfig, AZURE, pipes),
+        "clickhouse_byoc/kubernetes/inputs.py": of_cloud(KubernetesStackConfig, KUBERNETES, pipes),
+        "infra/library/pipe_inputs.py": [PIPE_HEAD, *pipes],
     }
     return {PROJECT / name: formatted("\n".join(parts)) for name, parts in files.items()}
 
 
-def of_cloud(model: type[Section], stand_ins: dict[str, str]) -> list[str]:
+def of_cloud(model: type[Section], stand_ins: dict[str, str], pipes: list[str]) -> list[str]:
+    """The module also exports the types that the clouds share."""
     inputs = {field_of(model, pattern) for pattern in stand_ins}
     own = [each for each in dict.fromkeys(all_sections(model)) if each not in SHARED]
     own = [each for each in own if not each.__name__.startswith("Pipelines")]  # onboarding only
     assert len({class_name(each) for each in own}) == len(own)
-    used = {
-        s for each in own for f in each.model_fields.values() for s in sections_in(f.annotation)
-    }
-    names = ", ".join(sorted(class_name(each) for each in used if each in SHARED))
+    taken = set(map(class_name, own))
+    names = {class_name(each) for each in all_sections(model) if each in SHARED}
+    shared = {f"Shared{name}" if name in taken else name: name for name in names}
+    imported = (name if name == alias else f"{name} as {alias}" for alias, name in shared.items())
+    of_pipes = re.findall(r"^class (\w+ArgsDict)", "\n".join(pipes), re.MULTILINE)
     return [
         HEAD.format("the arguments of `Deployment`"),
-        f"from clickhouse_byoc.infra.library.inputs import {names}",
+        f"from clickhouse_byoc.infra.library.inputs import {', '.join(imported)}",
+        f"from clickhouse_byoc.infra.library.pipe_inputs import {', '.join(of_pipes)}",
+        f"__all__ = {sorted([*shared, *of_pipes, *taken])}",
         *(text for each in own for text in classes(each, inputs)),
     ]
 
@@ -115,6 +122,7 @@ def classes(model: type[Section], inputs: set[tuple[type[Section], str]]) -> Ite
         is_required = field.is_required() and not (is_root and name == "name")
         if not (is_root and name in NO_ARGUMENTS):
             lines[name] = f"    {name}: " + (f"Required[{kind}]" if is_required else kind)
+            lines[name] += docstring(python_words(field.description or ""))
     base = "TypedDict"
     if model in ALSO_RESOURCES:
         base = f"{model.__name__.removesuffix('Config')}Settings"
@@ -174,8 +182,17 @@ def record_classes(name: str, record: Schema) -> Iterator[str]:
             kind = f"Sequence[{kind}]"
             kind = kind if item["type"] == "object" else f"pulumi.Input[{kind}]"
         kind = f"Required[{kind}]" if key in record.get("required", ()) else kind
-        lines.append(f"    {to_snake(key)}: {kind}")
+        lines.append(
+            f"    {to_snake(key)}: {kind}" + docstring(python_words(field.get("description", "")))
+        )
     yield "\n".join([f"class {name}(TypedDict, total=False):", *lines])
+
+
+def docstring(description: str) -> str:
+    """Returns the lines that follow a field, which editors show as its description."""
+    text = description.replace("\\", "\\\\").removesuffix(".")
+    lines = textwrap.wrap(f'"""{text}."""', 96, break_long_words=False, break_on_hyphens=False)
+    return "".join(f"\n    {line}" for line in lines) if text else ""
 
 
 def formatted(source: str) -> str:

@@ -93,7 +93,9 @@ def reconcile_warehouse(key: Key, world: World) -> timedelta | None:
         if view.step.action is Action.ADD_FINALIZER and awaits_identity(view.deployment, warehouse):
             account = assign_identity(warehouse, world.cluster, world.backups.store)
             if account is None:
-                refusal = step_of(Action.WAIT, Reason.NO_IDENTITY, describe_refusal(warehouse))
+                refusal = step_of(
+                    Action.WAIT, Reason.NO_IDENTITY, describe_refusal(view.deployment, warehouse)
+                )
                 view = replace(view, step=replace(refusal, look_again=IDENTITY_RECHECK))
             elif account != warehouse.service_account:
                 world.cluster.change_spec(warehouse, {"serviceAccount": account})

@@ -14,12 +14,12 @@ from clickhouse_byoc.operations.cluster import CONFIG_MAP, WAREHOUSE, Cluster
 from clickhouse_byoc.operations.facts import find_facts
 from clickhouse_byoc.warehouses.identities import (
     LEDGER,
-    REMEDY,
     Holders,
     awaits_identity,
     count_free,
     describe_shortage,
     groups_that_share,
+    remedy_for,
 )
 
 
@@ -60,12 +60,10 @@ def describe_identities(cluster: Cluster) -> list[str]:
         f" the others. {remedy}: docs/security.md#between-warehouses"
         for names in groups_that_share(deployment, list_warehouses(cluster))
     ]
-    is_full = deployment.identities and free_identities(cluster, deployment) < 1
-    return (
-        [*lines, f"{explain_shortage(cluster)} A new warehouse or a restore needs one. {REMEDY}"]
-        if is_full
-        else lines
-    )
+    if deployment.identities and free_identities(cluster, deployment) < 1:
+        shortage = explain_shortage(cluster)
+        lines.append(f"{shortage} A new warehouse or a restore needs one. {remedy_for(deployment)}")
+    return lines
 
 
 def refuse_without_identity(cluster: Cluster, document: ReadOnlyDocument) -> None:
@@ -82,4 +80,4 @@ def refuse_without_identity(cluster: Cluster, document: ReadOnlyDocument) -> Non
         and not is_scratch
         and free_identities(cluster, deployment, warehouse.namespace) < 1
     ):
-        raise OperationError(explain_shortage(cluster, warehouse.namespace), REMEDY)
+        raise OperationError(explain_shortage(cluster, warehouse.namespace), remedy_for(deployment))

@@ -25,11 +25,15 @@ class PrometheusArgs:
     retention: timedelta = timedelta(days=15)
     """Retention on the volume; the monitoring bucket keeps samples longer."""
     volume_gib: int = 50
+    """Volume size of each replica."""
     replicas: int = 1
     """Each replica collects all metrics, so a second one covers restarts of the first."""
     cpu: str = "500m"
+    """CPU request of each replica, as a Kubernetes quantity."""
     cpu_limit: str = "2"
+    """CPU limit of each replica."""
     memory: str = "2Gi"
+    """Memory request and limit of each replica."""
 
     def __post_init__(self) -> None:
         if self.retention < timedelta(hours=30):
@@ -41,11 +45,15 @@ class PrometheusArgs:
 @dataclass(frozen=True, kw_only=True)
 class EmailArgs:
     to: tuple[str, ...]
+    """Addresses of the recipients."""
     sender: str
+    """Address of the sender."""
     server: str
     """The server's host name and port. The connection is always encrypted."""
     user: str | None = None
+    """User name at the server, if it needs a login."""
     password: pulumi.Input[str] | None = None
+    """The password of `user`. It is a secret."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -90,8 +98,11 @@ class AlertmanagerArgs:
     operator_webhook_url: pulumi.Input[str] | None = None
     """The webhook of the operator, who gets the same alerts. It is a secret."""
     email: EmailArgs | None = None
+    """Alerts by email."""
     volume_gib: int = 5
+    """Volume size of each replica."""
     replicas: int = 1
+    """Number of replicas. They agree on which one sends a notification."""
 
     @property
     def has_receiver(self) -> bool:
@@ -104,6 +115,7 @@ class GrafanaArgs:
     """The password comes from `admin_password` or `existing_secret`, or is generated in the pod."""
 
     admin_password: pulumi.Input[str] | None = None
+    """The password of the user admin. It is a secret."""
     existing_secret: str | None = None
     """Secret in byoc-monitoring with the key admin-password."""
 
@@ -124,6 +136,7 @@ class TelemetryArgs:
     usage_bucket: pulumi.Input[str] | None = None
     """The operator's bucket for the CPU and memory that services used per hour."""
     usage_prefix: str = "usage/"
+    """The folder in `usage_bucket`."""
     usage_writer: pulumi.Input[str] | None = None
     """The operator's identity that may write to the bucket; the pod's own by default."""
 
@@ -131,24 +144,33 @@ class TelemetryArgs:
 @dataclass(frozen=True, kw_only=True)
 class MonitoringArgs:
     deployment: Deployment
+    """The `ClusterDescription` of your cluster."""
     storage_class: str | None = None
-    """Storage class that replaces the one of the deployment's cloud."""
+    """A storage class of the cluster for the volumes. By default `Foundation` creates one."""
     prometheus: PrometheusArgs = field(default_factory=PrometheusArgs)
+    """Size and retention of Prometheus."""
     thanos: ObjectStore | None = None
     """Long-term storage, accessed with the pod identity of byoc-monitoring/prometheus."""
     long_term: LongTermArgs = field(default_factory=LongTermArgs)
+    """Retention and size of Thanos. It has no effect without `thanos`."""
     alertmanager: AlertmanagerArgs = field(default_factory=AlertmanagerArgs)
+    """Receivers of alerts."""
     grafana: GrafanaArgs | None = field(default_factory=GrafanaArgs)
     """None disables Grafana."""
     kube_state_metrics: bool = True
+    """Whether to install kube-state-metrics, which the alerts about pods and volume claims need."""
     telemetry: TelemetryArgs = field(default_factory=TelemetryArgs)
+    """Destinations of state and usage data. Only a whole deployment has such data."""
     await_workloads: bool = True
+    """Whether the update waits until the pods are ready."""
     after: tuple[pulumi.Resource, ...] = ()
-    """Resources that must exist first: `Platform.foundation`."""
+    """Resources that must exist first, among them a `Foundation`."""
 
     def __post_init__(self) -> None:
         resolve_fields(self, "thanos")
+        if not self.deployment.has_platform and self.telemetry != TelemetryArgs():
+            raise ConfigError("telemetry", "reports on the warehouses of a `Deployment`; remove it")
 
     @property
     def volumes_class(self) -> str:
-        return self.storage_class or self.deployment.cloud.storage_class.name
+        return self.storage_class or self.deployment.storage_class_name

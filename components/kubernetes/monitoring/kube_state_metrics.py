@@ -18,7 +18,7 @@ from clickhouse_byoc.components.kubernetes.names import (
     Priority,
     ServiceAccount,
 )
-from clickhouse_byoc.components.kubernetes.rights import Right, grant
+from clickhouse_byoc.components.kubernetes.rights import Right, grant, rights_in
 from clickhouse_byoc.components.kubernetes.volumes import config_map_volume
 from clickhouse_byoc.components.kubernetes.workload import Children, Metrics, Workload
 from clickhouse_byoc.components.kubernetes.workloads import (
@@ -43,17 +43,12 @@ KINDS = (
     ("apps", "statefulsets"),
 )
 
+STANDARD_RIGHTS = tuple(
+    Right(feature="series", group=group, resource=resource, reasons=WATCH, namespaces=WITH_PODS)
+    for group, resource in KINDS
+)
 KUBE_STATE_METRICS_RIGHTS = (
-    *(
-        Right(
-            feature="series",
-            group=group,
-            resource=resource,
-            reasons=WATCH,
-            namespaces=WITH_PODS,
-        )
-        for group, resource in KINDS
-    ),
+    *STANDARD_RIGHTS,
     *(
         Right(
             feature="series of our kinds",
@@ -78,6 +73,12 @@ KUBE_STATE_METRICS_RIGHTS = (
 
 
 def create_kube_state_metrics(children: Children, args: MonitoringArgs) -> None:
+    if not args.deployment.has_platform:  # so there are no custom resources
+        workload = kube_state_metrics_workload(args, None)
+        account = create_service_account(children, workload)
+        rights = rights_in(args.deployment.monitored_namespaces, STANDARD_RIGHTS)
+        create_deployment(children, workload, account, *grant(children, workload, rights))
+        return
     document = custom_series_document()
     config_map = k8s.core.v1.ConfigMap(
         f"{children.prefix}-{APP}",
@@ -91,7 +92,9 @@ def create_kube_state_metrics(children: Children, args: MonitoringArgs) -> None:
     create_deployment(children, workload, account, config_map, *bindings)
 
 
-def kube_state_metrics_workload(args: MonitoringArgs, document: str) -> Workload:
+def kube_state_metrics_workload(args: MonitoringArgs, document: str | None) -> Workload:
+    """`document` configures the series of custom resources."""
+    custom = f"--custom-resource-state-config-file={CONFIG.path}/{CONFIG_FILE}"
     container = Container(
         name=APP,
         image=image(args.deployment, ImageName.KUBE_STATE_METRICS),
@@ -100,13 +103,13 @@ def kube_state_metrics_workload(args: MonitoringArgs, document: str) -> Workload
             f"--port={PORT}",
             "--telemetry-host=$(LISTEN_ADDRESS)",
             f"--telemetry-port={TELEMETRY_PORT}",
-            f"--namespaces={','.join(WITH_PODS)}",
+            f"--namespaces={','.join(args.deployment.monitored_namespaces)}",
             f"--resources={','.join(resource for _, resource in KINDS)}",
-            f"--custom-resource-state-config-file={CONFIG.path}/{CONFIG_FILE}",
+            *([custom] if document else ()),
         ),
         compute=Compute(cpu="50m", cpu_limit="500m", memory="256Mi"),
         ports={"http": PORT, "telemetry": TELEMETRY_PORT},
-        mounts=(CONFIG,),
+        mounts=(CONFIG,) if document else (),
         readiness=Probe(path="/readyz", port="telemetry"),
         liveness=Probe(path="/livez", port="http", period_seconds=20),
     )
@@ -119,9 +122,9 @@ def kube_state_metrics_workload(args: MonitoringArgs, document: str) -> Workload
         uid=NOBODY,
         priority=Priority.OBSERVABILITY,
         containers=(container,),
-        volumes=(config_map_volume(CONFIG.volume, APP),),
+        volumes=(config_map_volume(CONFIG.volume, APP),) if document else (),
         calls_api=True,
         metrics=Metrics(port=PORT),
-        config=(document,),
+        config=(document,) if document else (),
         awaited=args.await_workloads,
     )

@@ -12,12 +12,12 @@ from clickhouse_byoc.components.kubernetes.monitoring.kube_state_metrics import 
 from clickhouse_byoc.components.kubernetes.monitoring.long_term import create_long_term
 from clickhouse_byoc.components.kubernetes.monitoring.prometheus import URL, create_prometheus
 from clickhouse_byoc.components.kubernetes.monitoring.telemetry import create_exporters
-from clickhouse_byoc.components.kubernetes.names import Feature, Namespace
+from clickhouse_byoc.components.kubernetes.names import Feature, Namespace, Priority
 from clickhouse_byoc.components.kubernetes.network_policies import (
     Surroundings,
     create_flow_policies,
 )
-from clickhouse_byoc.components.kubernetes.workload import Children
+from clickhouse_byoc.components.kubernetes.workload import Children, with_foundation
 
 
 class Monitoring(pulumi.ComponentResource):
@@ -30,7 +30,9 @@ class Monitoring(pulumi.ComponentResource):
         self, name: str, args: MonitoringArgs, opts: pulumi.ResourceOptions | None = None
     ) -> None:
         super().__init__("byoc:kubernetes:Monitoring", name, None, opts)
-        children = Children(prefix=name, parent=self, after=args.after)
+        own_class = () if args.storage_class else (args.volumes_class,)
+        needed = (*args.deployment.monitored_namespaces, Priority.OBSERVABILITY, *own_class)
+        children = Children(prefix=name, parent=self, after=with_foundation(args.after, *needed))
         create_flow_policies(
             children,
             args.deployment,
@@ -44,7 +46,8 @@ class Monitoring(pulumi.ComponentResource):
         create_alertmanager(children, args)
         if args.kube_state_metrics:
             create_kube_state_metrics(children, args)
-        create_exporters(children, args)
+        if args.deployment.has_platform:
+            create_exporters(children, args)
         if args.grafana is not None:
             create_grafana(children, args, args.grafana)
         self.prometheus_url = URL

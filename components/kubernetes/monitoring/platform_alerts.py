@@ -129,6 +129,9 @@ PLATFORM_ALERTS = (
         summary="The certificate of the ingress is missing, or expires in less than 14 days.",
         remedy="Check the Certificate object and cert-manager's log, or renew your own Secret.",
     ),
+)
+
+GENERAL_ALERTS = (  # These also apply in a cluster without the controller.
     Alert(
         name="VolumeClaimPending",
         expression='kube_persistentvolumeclaim_status_phase{phase="Pending"} == 1',

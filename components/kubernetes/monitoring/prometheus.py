@@ -14,7 +14,7 @@ from clickhouse_byoc.components.kubernetes.containers import (
 )
 from clickhouse_byoc.components.kubernetes.kept_versions import kept_image
 from clickhouse_byoc.components.kubernetes.labels import metadata
-from clickhouse_byoc.components.kubernetes.monitoring.alerts import ALERTS
+from clickhouse_byoc.components.kubernetes.monitoring.alerts import alerts_of
 from clickhouse_byoc.components.kubernetes.monitoring.args import MonitoringArgs
 from clickhouse_byoc.components.kubernetes.monitoring.recordings import RECORDINGS, STEP
 from clickhouse_byoc.components.kubernetes.monitoring.rules import rules_document
@@ -32,7 +32,7 @@ from clickhouse_byoc.components.kubernetes.names import (
     Priority,
     ServiceAccount,
 )
-from clickhouse_byoc.components.kubernetes.rights import Right, grant
+from clickhouse_byoc.components.kubernetes.rights import Right, grant, rights_in
 from clickhouse_byoc.components.kubernetes.services import create_service
 from clickhouse_byoc.components.kubernetes.volumes import (
     config_map_volume,
@@ -99,7 +99,9 @@ def create_prometheus(children: Children, args: MonitoringArgs) -> pulumi.Resour
     keys = args.thanos.restarts_with if args.thanos else ()
     workload = prometheus_workload(args, (*documents.values(), *keys))
     account = create_service_account(children, workload)
-    bindings = grant(children, workload, PROMETHEUS_RIGHTS)
+    bindings = grant(
+        children, workload, rights_in(args.deployment.monitored_namespaces, PROMETHEUS_RIGHTS)
+    )
     # Includes pods that are not ready. The pod is not ready if Thanos fails, which is when metrics
     # are needed most.
     ports = {"http": PORT} | ({"thanos-grpc": GRPC_PORT} if args.thanos is not None else {})
@@ -121,7 +123,7 @@ def create_prometheus(children: Children, args: MonitoringArgs) -> pulumi.Resour
 
 
 def configuration(args: MonitoringArgs) -> dict[str, pulumi.Input[str]]:
-    alerts = tuple(each for each in ALERTS if each.needs in (None, *args.deployment.features))
+    alerts = alerts_of(args.deployment)
     documents: dict[str, pulumi.Input[str]] = {
         "prometheus.yaml": prometheus_document(args.deployment, args.prometheus),
         "rules.yaml": translate_events(

@@ -10,7 +10,7 @@ import yaml
 from clickhouse_byoc.components.kubernetes.deployment import Deployment
 from clickhouse_byoc.components.kubernetes.monitoring.args import PrometheusArgs
 from clickhouse_byoc.components.kubernetes.monitoring.rules import duration
-from clickhouse_byoc.components.kubernetes.names import PART_OF, WITH_PODS, Feature, Namespace
+from clickhouse_byoc.components.kubernetes.names import PART_OF, Feature, Namespace
 from clickhouse_byoc.contract.names import SIGNER_CONTAINER
 
 SCRAPE_INTERVAL = timedelta(seconds=15)
@@ -85,6 +85,7 @@ def prometheus_document(deployment: Deployment, settings: PrometheusArgs) -> str
         "size": f"{settings.volume_gib * 8 // 10}GB",
     }
     agents = (Namespace.LOGS,) if Feature.LOGS in deployment.features else ()
+    namespaces = deployment.monitored_namespaces
     has_signer = Feature.SIGNER in deployment.features
     verifies = deployment.cloud.guest is None or deployment.cloud.guest.verifies_kubelets
     document = {
@@ -102,12 +103,13 @@ def prometheus_document(deployment: Deployment, settings: PrometheusArgs) -> str
         "rule_files": [RULES_FILE],
         "alerting": alerting(),
         "scrape_configs": [
-            pods_job("pods", drop, KUBE_STATE_METRICS, *agents),
+            pods_job("pods", drop, KUBE_STATE_METRICS, *namespaces, *agents),
             # Its series are about other pods, so their labels are kept instead of its own.
-            pods_job(KUBE_STATE_METRICS, keep, KUBE_STATE_METRICS) | {"honor_labels": True},
+            pods_job(KUBE_STATE_METRICS, keep, KUBE_STATE_METRICS, *namespaces)
+            | {"honor_labels": True},
             thanos_job(),
             *([signer_job()] if has_signer else ()),
-            *(kubelet_job(page, verifies=verifies) for page in KUBELET_PAGES),
+            *(kubelet_job(page, namespaces, verifies=verifies) for page in KUBELET_PAGES),
         ],
     }
     return yaml.safe_dump(document, sort_keys=False, width=1000)
@@ -129,11 +131,11 @@ def alerting() -> dict[str, Any]:
     }
 
 
-def pods_job(name: str, chosen: Choose, of: str, *more: Namespace) -> dict[str, Any]:
+def pods_job(name: str, chosen: Choose, of: str, *namespaces: Namespace) -> dict[str, Any]:
     """Pods in our namespaces that have a metrics port."""
     return {
         "job_name": name,
-        "kubernetes_sd_configs": [discovery("pod", [*WITH_PODS, *more])],
+        "kubernetes_sd_configs": [discovery("pod", list(namespaces))],
         "relabel_configs": [
             METRICS_PORT,
             keep(f"{POD}_label_app_kubernetes_io_part_of", PART_OF),
@@ -187,7 +189,9 @@ def signer_job() -> dict[str, Any]:
     }
 
 
-def kubelet_job(page: KubeletPage, *, verifies: bool) -> dict[str, Any]:
+def kubelet_job(
+    page: KubeletPage, namespaces: tuple[Namespace, ...], *, verifies: bool
+) -> dict[str, Any]:
     """Keeps only series that rules and dashboards use, and only for our own pods."""
     tls = {"ca_file": f"{TOKEN_FOLDER}/ca.crt"} if verifies else {"insecure_skip_verify": True}
     return {
@@ -202,7 +206,7 @@ def kubelet_job(page: KubeletPage, *, verifies: bool) -> dict[str, Any]:
         ],
         "metric_relabel_configs": [
             keep("__name__", page.series),
-            keep("namespace", "|".join(WITH_PODS)),
+            keep("namespace", "|".join(namespaces)),
         ],
     }
 

@@ -134,6 +134,9 @@ def create_priority_class(
         description=row.why,
         # A guest never evicts the pods of others to make room.
         preemption_policy="Never" if deployment.cloud.guest else "PreemptLowerPriority",
-        opts=children.options(),
+        # Kubernetes refuses to change it, and a foundation's class may have the other value.
+        opts=children.options(
+            ignore_changes=None if deployment.has_platform else ["preemptionPolicy"]
+        ),
     )
     return priority_class

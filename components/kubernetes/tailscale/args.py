@@ -7,12 +7,14 @@ import pulumi
 
 from clickhouse_byoc.components.errors import ConfigError
 from clickhouse_byoc.components.kubernetes.deployment import Deployment, require_cidr
-from clickhouse_byoc.components.kubernetes.names import LOGIN_SERVER
+from clickhouse_byoc.components.kubernetes.images import IMAGES, is_unpublished
+from clickhouse_byoc.components.kubernetes.names import LOGIN_SERVER, ImageName
 
 
 @dataclass(frozen=True, kw_only=True)
 class SubnetRouterArgs:
     deployment: Deployment
+    """The `ClusterDescription` of your cluster."""
     routes: tuple[str, ...]
     """Networks that the tailnet can reach through the router, such as the service CIDR or the
     VPC."""
@@ -29,12 +31,23 @@ class SubnetRouterArgs:
     flow_logs: bool = False
     """Whether the router sends logs to Tailscale, which a tailnet with flow logs requires."""
     await_workloads: bool = True
+    """Whether the update waits until the router is ready."""
     after: tuple[pulumi.Resource, ...] = ()
-    """Resources that must exist first: `Platform.foundation`."""
+    """Resources that must exist first, among them a `Foundation`."""
 
     def __post_init__(self) -> None:
         if (self.auth_key is None) == (self.existing_secret is None):
             raise ConfigError("auth_key", "set exactly one of auth_key and existing_secret")
+        # A whole deployment checks its images before the update.
+        uses_default = (
+            not self.deployment.has_platform and ImageName.CONTROL not in self.deployment.images
+        )
+        if uses_default and is_unpublished(IMAGES[ImageName.CONTROL].reference):
+            raise ConfigError(
+                "deployment.images",
+                "the router signs in with the control image, which no registry has; run `byoc image"
+                ' build` and `byoc image push REGISTRY`, and set images={"control": REFERENCE}',
+            )
         if not self.routes:
             raise ConfigError("routes", "is empty; list the networks that the tailnet can reach")
         for cidr in self.routes:

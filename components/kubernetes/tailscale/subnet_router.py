@@ -28,7 +28,7 @@ from clickhouse_byoc.components.kubernetes.rights import Right, grant
 from clickhouse_byoc.components.kubernetes.secrets import secret_data
 from clickhouse_byoc.components.kubernetes.tailscale.args import SubnetRouterArgs
 from clickhouse_byoc.components.kubernetes.volumes import memory_volume, scratch_volume
-from clickhouse_byoc.components.kubernetes.workload import Children, Workload
+from clickhouse_byoc.components.kubernetes.workload import Children, Workload, with_foundation
 from clickhouse_byoc.components.kubernetes.workloads import (
     create_deployment,
     create_service_account,
@@ -66,7 +66,8 @@ class SubnetRouter(pulumi.ComponentResource):
         self, name: str, args: SubnetRouterArgs, opts: pulumi.ResourceOptions | None = None
     ) -> None:
         super().__init__("byoc:kubernetes:SubnetRouter", name, None, opts)
-        children = Children(prefix=name, parent=self, after=args.after)
+        after = with_foundation(args.after, Namespace.TAILSCALE, Priority.CONTROL)
+        children = Children(prefix=name, parent=self, after=after)
         create_flow_policies(
             children,
             args.deployment,

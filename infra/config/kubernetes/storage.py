@@ -8,6 +8,7 @@ from urllib.parse import urlsplit
 from pydantic import AfterValidator, Field
 from pydantic.alias_generators import to_camel
 
+from clickhouse_byoc.contract.limits import MAX_SPARE_IDENTITIES
 from clickhouse_byoc.infra.config.kubernetes.cluster import SecretReference
 from clickhouse_byoc.infra.config.section import Finding, Section, pattern_validator, wrong
 
@@ -19,6 +20,7 @@ LOOKS_VIRTUAL_HOSTED = re.compile(r".+\.(s3|cos|obs|oss|eos)[.-].+")
 """ClickHouse takes the start of such a host name for the name of the bucket."""
 IN_CLUSTER = re.compile(r"[^.]+\.([^.]+)\.svc(\.cluster\.local)?")
 USUAL_PORTS = {"http": 80, "https": 443}
+POOL = ("storage", "podIdentities")
 
 
 def _endpoint(value: str) -> str:
@@ -87,6 +89,13 @@ class StorageConfig(Section):
         description="Instead of keys: annotations that give an identity to the pods that use the"
         " buckets, such as eks.amazonaws.com/role-arn",
     )
+    pod_identities: int = Field(
+        0,
+        ge=0,
+        le=MAX_SPARE_IDENTITIES,
+        description="Instead of keys: use EKS Pod Identity, with this number of identities for"
+        " warehouses, as `aws.BucketRoles` creates them. It can only grow",
+    )
     ca_file: str | None = Field(
         None,
         min_length=1,
@@ -127,9 +136,14 @@ def check_storage(config: "KubernetesStackConfig") -> Iterator[Finding]:
     keys, identity = ("storage", "keysSecret"), ("storage", "serviceAccountAnnotations")
     if storage.keys_secret and storage.service_account_annotations:
         yield Finding(identity, "cannot be combined with keysSecret", "Use one of them", (keys,))
-    if not storage.keys_secret and not storage.service_account_annotations:
-        right = "Name a Secret with the keys of the buckets, or set serviceAccountAnnotations"
-        yield Finding(keys, "although pods have no other way to sign in", right, (identity,))
+    if storage.pod_identities:
+        yield from check_pod_identities(config)
+    elif not storage.keys_secret and not storage.service_account_annotations:
+        right = (
+            "Name a Secret with the keys of the buckets,"
+            " or set serviceAccountAnnotations or podIdentities"
+        )
+        yield Finding(keys, "although pods have no other way to sign in", right, (identity, POOL))
     if storage.ca_file and not storage.url.startswith("https:"):
         also = (("storage", "endpoint"),)
         yield Finding(("storage", "caFile"), "has no effect without https", "Remove it", also)
@@ -147,3 +161,15 @@ def check_storage(config: "KubernetesStackConfig") -> Iterator[Finding]:
             "Name a bucket for the metrics",
             (("monitoring", "longTerm"),),
         )
+
+
+def check_pod_identities(config: "KubernetesStackConfig") -> Iterator[Finding]:
+    storage = config.storage
+    for name in ("keys_secret", "service_account_annotations"):
+        if getattr(storage, name):
+            other = ("storage", to_camel(name))
+            yield Finding(POOL, f"cannot be combined with {other[1]}", "Use one of them", (other,))
+    needed = len(config.warehouses) + config.monitoring.logs.enabled
+    if storage.pod_identities < needed:
+        right = f"Use at least {needed}, and more for restores. The log store needs one too"
+        yield Finding(POOL, "is less than the number of warehouses", right, (("warehouses",),))

@@ -12,6 +12,7 @@ __all__ = ["ISSUERS", "CiSystem", "Pipelines"]
 @dataclass(frozen=True, kw_only=True)
 class Pipelines(Jobs):
     state_bucket: str
+    """The bucket with Pulumi's state."""
     make_provider: bool = True
     """Whether the account still needs an identity provider for this CI system."""
     keys: tuple[str, ...] = ()

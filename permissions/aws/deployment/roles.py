@@ -1,7 +1,7 @@
 """The roles of a deployment: who may assume each one, and what it may do."""
 
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from enum import StrEnum
 from typing import Any
 
@@ -198,6 +198,17 @@ DEPLOYMENT_ROLES = (
         needs=RoleFeature.OPERATOR,
     ),
 )
+
+BY_SUFFIX = {role.suffix: role for role in DEPLOYMENT_ROLES}
+WAREHOUSE_ROLES = (
+    BY_SUFFIX[SERVER_ROLE],
+    replace(
+        BY_SUFFIX["controller"], purpose="backups and removal of data", rows=storage.CONTROLLER
+    ),
+    BY_SUFFIX["collector"],
+)
+"""The roles for warehouses in a team's own cluster, where the controller touches only buckets."""
+METRICS_ROLES = (BY_SUFFIX["thanos"],)
 
 
 def needed_roles(features: frozenset[RoleFeature]) -> tuple[DeploymentRole, ...]:

@@ -51,7 +51,7 @@ from clickhouse_byoc.server.quotas import (
     room_for_service,
 )
 from clickhouse_byoc.server.services.service_document import service_document
-from clickhouse_byoc.warehouses.identities import NONE_FREE, REMEDY
+from clickhouse_byoc.warehouses.identities import NONE_FREE, remedy_for
 
 UNKNOWN_ENCRYPTION = (
     "hasTransparentDataEncryption: The backup does not record whether its warehouse was encrypted,"
@@ -96,7 +96,7 @@ def provide_identity(
     if not deployment.identities or (free := free_identities(cluster, deployment)) > 0:
         return
     if infrastructure.project is not None:
-        raise OperationError(NONE_FREE, REMEDY)
+        raise OperationError(NONE_FREE, remedy_for(deployment))
     wanted = len(deployment.identities) - free + ADDED_IDENTITIES
     access.plane.infrastructures.change(
         access.organization_id,
