@@ -46,6 +46,7 @@ nav:
       - A trial on kind: docs/kind.md
       - An existing Kubernetes cluster: docs/kubernetes.md
       - The library: docs/library.md
+      - Single components: docs/components.md
       - Verifying a deployment: docs/verify.md
       - Everyday commands: docs/operating.md
       - What has run against what: docs/what-has-run.md

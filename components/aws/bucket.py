@@ -31,8 +31,7 @@ class Lifecycle:
     noncurrent_days: int
     """Days for which an old version of an object is kept."""
     expiry_days: int | None = None
-    """Days after which current objects are deleted. In `leftovers`, it would delete the data of
-    tables."""
+    """Days after which current objects are deleted. `leftovers` must not set it."""
     infrequent_days: int | None = None
     """Days after which objects move to S3 Standard-IA."""
     archive_days: int | None = None

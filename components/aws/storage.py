@@ -15,6 +15,7 @@ from clickhouse_byoc.components.aws.bucket import (
     Removal,
 )
 from clickhouse_byoc.components.aws.tags import Tags
+from clickhouse_byoc.components.errors import ConfigError
 from clickhouse_byoc.permissions.aws.names import Scope
 from clickhouse_byoc.permissions.names import BucketPurpose
 
@@ -48,7 +49,7 @@ class StorageArgs:
     versioned: bool
     """Whether deleted and overwritten objects are kept as old versions."""
     leftovers: Lifecycle
-    """Settings for all buckets, plus retention of backups and metrics."""
+    """When all buckets delete unfinished uploads and old versions."""
     backup_days: int | None
     """Days after which S3 deletes backups. None leaves that to the controller."""
     metrics_days: int | None
@@ -65,6 +66,11 @@ class StorageArgs:
     """Restricts access to the objects to one VPC."""
     replica: Replica | None = None
     """Copies backups to another region."""
+
+    def __post_init__(self) -> None:
+        if self.leftovers.expiry_days is not None:
+            right = "use backup_days or metrics_days"
+            raise ConfigError("leftovers.expiry_days", f"would delete the data of tables; {right}")
 
     @property
     def purposes(self) -> tuple[BucketPurpose, ...]:

@@ -6,6 +6,7 @@ from typing import Any
 import pytest
 
 from clickhouse_byoc.common.cluster_error import ClusterError
+from clickhouse_byoc.contract.hosting import HOSTING_FACT, Hosting
 from clickhouse_byoc.contract.names import (
     FACTS,
     GROUP,
@@ -17,7 +18,7 @@ from clickhouse_byoc.contract.separation import pool_accounts
 from clickhouse_byoc.controller.backups import copies
 from clickhouse_byoc.controller.cluster import Key
 from clickhouse_byoc.controller.reconcile.identities import IdentityReview, assign_identity
-from clickhouse_byoc.warehouses.identities import LEDGER, REMEDY
+from clickhouse_byoc.warehouses.identities import GUEST_REMEDY, LEDGER, REMEDY
 from tests.controller.backup_steps import back_up, fill_pond, restored, settle
 from tests.controller.stage import PRIMARY, WAREHOUSE, Stage
 
@@ -84,6 +85,15 @@ def test_without_a_free_identity_nothing_is_created_until_the_pool_grows() -> No
     assert stage.kube.find("StatefulSet", "clickhouse", "pond-keeper") is None
     settle(with_pool(stage, 2))
     assert (account(stage, "pond"), accepted(stage, "pond")["status"]) == (SECOND, "True")
+
+
+def test_an_existing_cluster_gives_out_identities_and_names_its_own_key_for_more() -> None:
+    stage = with_pool(Stage(), 1)
+    hosting = {"data": {HOSTING_FACT: Hosting(storage_class="gp3").as_fact()}}
+    stage.kube.patch("ConfigMap", SYSTEM_NAMESPACE, FACTS, hosting)
+    stage.warehouse_with(main=PRIMARY).run_until_running("main")
+    assert (pods_accounts(stage, "main"), create(stage, "pond")) == ({FIRST}, None)
+    assert GUEST_REMEDY in accepted(stage, "pond")["message"]
 
 
 @pytest.mark.parametrize("has_ledger", [False, True])

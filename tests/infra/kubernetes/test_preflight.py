@@ -20,7 +20,7 @@ from clickhouse_byoc.infra.kubernetes.limits import CLASSES
 from clickhouse_byoc.infra.kubernetes.network_checks import API_ENDPOINTS
 from clickhouse_byoc.infra.kubernetes.owner_secrets import read_secrets
 from clickhouse_byoc.infra.kubernetes.preflight import CHECKS, Checker, run_checks, run_step
-from clickhouse_byoc.infra.kubernetes.role_checks import DISCOVERY, ROLE, SUBJECTS, WEBHOOKS
+from clickhouse_byoc.infra.kubernetes.role_checks import AGENT, DISCOVERY, ROLE, SUBJECTS, WEBHOOKS
 from tests.guides import section
 from tests.infra.config.documents import changed, without
 from tests.infra.config.kubernetes_documents import MAIN, MINIMAL
@@ -224,6 +224,14 @@ def test_a_role_needs_its_annotation_and_the_webhook(objects, annotations, outco
     )
     assert finding.startswith(outcome)
     assert words in finding
+
+
+def test_pod_identity_needs_its_agent():
+    stack = changed("storage.podIdentities", 3, without("storage.keysSecret", STACK))
+    [finding] = findings({}, stack)
+    assert finding.startswith("warning")
+    assert "does not run its agent" in finding
+    assert findings({AGENT: agent("eks-pod-identity-agent")}, stack) == []
 
 
 def test_the_page_names_whom_the_role_must_trust():
