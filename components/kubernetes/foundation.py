@@ -7,7 +7,8 @@ from functools import partial
 import pulumi
 
 from clickhouse_byoc.components.kubernetes.deployment import Deployment
-from clickhouse_byoc.components.kubernetes.names import PERMANENT
+from clickhouse_byoc.components.kubernetes.names import PERMANENT, Namespace
+from clickhouse_byoc.components.kubernetes.network_policies import create_default_deny
 from clickhouse_byoc.components.kubernetes.platform.foundation import (
     PRIORITIES,
     create_namespace,
@@ -55,7 +56,7 @@ def creators(
 ) -> Iterator[tuple[str, Callable[[], pulumi.Resource]]]:
     """Yields the name of each object that a foundation can have, with the call that creates it."""
     for namespace in PERMANENT:
-        yield namespace, partial(create_namespace, children, deployment, namespace)
+        yield namespace, partial(create_closed_namespace, children, deployment, namespace)
     for row in PRIORITIES:
         yield row.name, partial(create_priority_class, children, deployment, row)
     create_class = partial(create_storage_class, children, deployment)
@@ -66,3 +67,13 @@ def creators(
     yield storage.name, partial(create_class, storage, is_default=True)
     for faster in storage.faster.values():
         yield faster.name, partial(create_class, faster)
+
+
+def create_closed_namespace(
+    children: Children, deployment: Deployment, name: Namespace
+) -> pulumi.Resource:
+    """Denies undeclared connections, except in a namespace that may have the pods of others."""
+    namespace = create_namespace(children, deployment, name)
+    if name in (Namespace.MONITORING, Namespace.TAILSCALE):
+        create_default_deny(replace(children, after=(namespace,)), deployment, (name,))
+    return namespace

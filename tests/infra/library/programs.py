@@ -2,11 +2,17 @@
 
 import logging
 from collections.abc import Callable
+from datetime import date
 from typing import Any
 
 from clickhouse_byoc import aws, azure, gcp
 from clickhouse_byoc.infra.library.deployment import BaseDeployment
 from clickhouse_byoc.infra.library.errors import field_names
+from clickhouse_byoc.policies.catalog import all_rules
+from clickhouse_byoc.policies.checking import check_stack
+from clickhouse_byoc.policies.rule import Resource, Stack
+from clickhouse_byoc.policies.settings import FILE, Level, load
+from clickhouse_byoc.policies.state_resources import guard_secrets
 from tests.engine import Run, run
 from tests.engine_azure_outputs import LOOKUPS as AZURE_LOOKUPS
 from tests.infra.config.documents import GOOD, Document
@@ -41,3 +47,24 @@ def deployment(document: Document, name: str = "byoc") -> BaseDeployment:
 
 def run_program(program: Callable[[], object], **options: Any) -> Run:
     return run(program, **{"lookups": LOOKUPS, "project": "platform", **options})
+
+
+def violated_rules(seen: Run) -> set[str]:
+    """Returns the names of the mandatory rules that the program violates."""
+    resources = tuple(
+        Resource(
+            type=r.type,
+            name=r.name,
+            urn=r.urn,
+            props=guard_secrets(r.inputs),
+            id=r.id,
+            protect=bool(r.protect),
+        )
+        for r in seen.resources
+        if r.custom
+    )
+    settings = load(FILE, {rule.name: rule for rule in all_rules()})
+    report = check_stack(
+        all_rules(), Stack(resources=resources), settings, stack_name="s", today=date(2026, 12, 1)
+    )
+    return {each.rule for each in report.violations if each.level is Level.MANDATORY}

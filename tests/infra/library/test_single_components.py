@@ -13,7 +13,7 @@ from clickhouse_byoc import aws, gcp
 from clickhouse_byoc.components.errors import ConfigError
 from clickhouse_byoc.components.kubernetes.images import is_unpublished
 from clickhouse_byoc.components.kubernetes.names import PERMANENT
-from tests.infra.library.programs import run_program
+from tests.infra.library.programs import run_program, violated_rules
 
 NAMESPACE, CLASS = "kubernetes:core/v1:Namespace", "kubernetes:storage.k8s.io/v1:StorageClass"
 PRIORITY = "kubernetes:scheduling.k8s.io/v1:PriorityClass"
@@ -23,7 +23,7 @@ AWS["tags"] = aws.Tags(deployment="acme")
 GCP = {"scope": gcp.Scope(name="acme", region="us-east1", project="acme-project")}
 GCP["labels"] = gcp.Labels(deployment="acme")
 CLOUDS = {"aws": aws.aws_cloud("acme"), "gcp": gcp.gcp_cloud(GCP["scope"])}
-IMAGES = {"control": "registry.example.com/control:9.0.0"}
+IMAGES = {"control": "111111111111.dkr.ecr.us-east-1.amazonaws.com/control:9.0.0"}
 on_each_cloud = pytest.mark.parametrize("cloud", CLOUDS)
 
 
@@ -90,6 +90,7 @@ def test_the_router_needs_only_its_namespace_and_its_priority(cloud):
     assert_self_contained(seen)
     assert names(seen, NAMESPACE) == {"byoc-tailscale"}
     assert (names(seen, CLASS), names(seen, PRIORITY)) == (set(), {"byoc-control"})
+    assert violated_rules(seen) == set()
 
 
 @on_each_cloud
@@ -104,6 +105,7 @@ def test_monitoring_has_a_storage_class_of_its_own_that_is_not_the_default(cloud
     assert_self_contained(seen)
     assert (names(seen, NAMESPACE), names(seen, CLASS)) == ({"byoc-monitoring"}, {own})
     assert seen.one(CLASS).inputs["metadata"]["annotations"][DEFAULT] == "false"
+    assert violated_rules(seen) == set()
 
 
 @on_each_cloud
@@ -148,6 +150,8 @@ def test_a_foundation_deletes_nothing_that_it_has_created():
     assert {each["urn"] for each in state} <= {each.urn for each in seen.resources}
     assert seen.one(CLASS, "base-gp3").inputs["metadata"]["annotations"][DEFAULT] == "true"
     assert seen.one(PRIORITY).ignore_changes == ("preemptionPolicy",)
+    policies = seen.all("kubernetes:networking.k8s.io/v1:NetworkPolicy")
+    assert "clickhouse" not in {each.inputs["metadata"]["namespace"] for each in policies}
 
 
 def aws_buckets(**changes):
