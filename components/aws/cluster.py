@@ -40,7 +40,9 @@ class Assumed:
     """The role that creates and accesses the cluster, if it is not the caller's own."""
 
     role_arn: str
+    """The role to assume."""
     external_id: str | None
+    """The external ID that the role requires, if any."""
     profile: str | None = None
     """AWS profile to use instead of the role, if it exists."""
 
@@ -48,34 +50,49 @@ class Assumed:
 @dataclass(frozen=True, kw_only=True)
 class ClusterArgs:
     scope: Scope
+    """The name and the place from which the names of the resources follow."""
     tags: Tags
+    """Tags of the resources."""
     version: str
+    """The minor version of Kubernetes, such as 1.36."""
     keeps_version: bool = False
     """`version` only applies to a new cluster. An existing one keeps its versions, including
     nodes and add-ons."""
     node_image: str | None = None
+    """The release of the nodes' image, instead of the default for the version."""
     support: Support = Support.STANDARD
+    """Whether EKS keeps the version after its standard support has ended."""
     subnet_ids: Mapping[str, pulumi.Input[str]]
     """Private subnets, by zone. Add new zones at the end."""
     api_allowed_cidrs: tuple[IPv4Network, ...]
     """Networks that may reach the API server over the internet. If empty, it has no public
     endpoint."""
     vpc_id: pulumi.Input[str] | None = None
+    """The VPC of the subnets, which `api_private_cidrs` needs."""
     api_private_cidrs: tuple[IPv4Network, ...] = ()
     """Networks that may reach the private endpoint, including the VPC's own."""
     service_cidr: IPv4Network
+    """The address range of Services."""
     log_retention: timedelta
+    """How long CloudWatch keeps the logs of the control plane."""
     secrets_key_arn: pulumi.Input[str]
+    """The KMS key for Kubernetes Secrets."""
     volumes_key_arn: pulumi.Input[str]
+    """The KMS key for the volumes of nodes."""
     logs_key_arn: pulumi.Input[str]
+    """The KMS key for the logs of the control plane."""
     role_arns: Mapping[str, pulumi.Input[str]]
     """Roles of the access layer, by suffix."""
     role_features: frozenset[RoleFeature]
+    """The same features as for `Access`, whose roles are given to pods."""
     pools: tuple[NodePool, ...]
+    """The node pools."""
     server_accounts: tuple[str, ...] = ()
     """The pool of identities for warehouses."""
     sizing: Sizing = Sizing.CONFIGURED
+    """What controls the number of nodes."""
     admin_role_arns: tuple[str, ...] = ()
+    """Roles that become administrators of the cluster."""
     operator_role_arns: tuple[str, ...] = ()
     """The operator's roles: the one that creates the cluster, and those with access to it."""
     reading_role_arn: str | None = None
@@ -83,8 +100,11 @@ class ClusterArgs:
     addons: frozenset[Addon] = frozenset()
     """The optional add-ons to install."""
     addon_versions: Mapping[Addon, str] = field(default_factory=dict)
+    """Versions of add-ons that replace the defaults."""
     addon_settings: Mapping[Addon, Mapping[str, Any]] = field(default_factory=dict)
+    """Configuration values of add-ons."""
     assumed: Assumed | None = None
+    """The role that accesses the cluster, if it is not the caller's own."""
     after: tuple[pulumi.Resource, ...] = ()
     """Resources that nodes and pods need until the last one is deleted."""
 

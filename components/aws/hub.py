@@ -14,6 +14,7 @@ from clickhouse_byoc.permissions.aws.names import Scope
 @dataclass(frozen=True, kw_only=True)
 class HubTarget:
     transit_gateway_id: pulumi.Input[str]
+    """The transit gateway to which the VPC is attached."""
     own_subnets: bool
     """Dedicated subnets for the attachment; by default it uses those of nodes and pods."""
     share_arn: str | None = None

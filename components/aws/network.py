@@ -35,9 +35,13 @@ ROLES = {SubnetKind.PRIVATE: PRIVATE_ROLE, SubnetKind.PUBLIC: PUBLIC_ROLE}
 @dataclass(frozen=True, kw_only=True)
 class NetworkArgs:
     scope: Scope
+    """The name and the place from which the names of the resources follow."""
     tags: Tags
+    """Tags of the resources."""
     cidr: IPv4Network
+    """The address range of the VPC."""
     zones: tuple[str, ...]
+    """The availability zones that get subnets."""
     nat_zones: tuple[str, ...]
     """Zones with a NAT gateway; other zones use the first one."""
     hub: HubTarget | None = None
@@ -45,8 +49,11 @@ class NetworkArgs:
     public_subnets: bool = True
     """NAT gateways and public load balancers need public subnets."""
     interface_endpoints: tuple[str, ...] = ()
+    """AWS services that get an interface endpoint, such as sts."""
     flow_logs: FlowLogTarget | None = None
+    """Where flow logs go. None turns them off."""
     peers: tuple[PeerVpc, ...] = ()
+    """VPCs to peer with."""
     service_ports: tuple[int, ...] = SERVICE_PORTS
     """Security groups of the peers may connect to these ports."""
     tags_default_group: bool = True

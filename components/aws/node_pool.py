@@ -39,8 +39,11 @@ class UpdateStrategy(StrEnum):
 @dataclass(frozen=True, kw_only=True)
 class Taint:
     key: str
+    """The key of the taint."""
     effect: str
+    """NO_SCHEDULE, PREFER_NO_SCHEDULE or NO_EXECUTE."""
     value: str = ""
+    """The value of the taint."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -48,17 +51,29 @@ class NodePool:
     """The configuration of a pool."""
 
     name: str
+    """The name of the pool, from which those of its node groups follow."""
     purpose: PoolPurpose
+    """Whether the nodes run ClickHouse, or everything else."""
     ami_type: AmiType
+    """The node image, which must fit the processors of the instance types."""
     instance_types: tuple[str, ...]
+    """The EC2 instance types, such as m7i.2xlarge."""
     zones: tuple[str, ...]
+    """The availability zones of the nodes."""
     min_nodes: int
+    """The lowest number of nodes in all zones together."""
     desired_nodes: int
+    """The number of nodes, until an autoscaler changes it."""
     max_nodes: int
+    """The highest number of nodes in all zones together."""
     max_unavailable_percent: int
+    """Share of the nodes that an update replaces at once."""
     volume_gib: int
+    """Size of each node's root volume."""
     replacement: UpdateStrategy = UpdateStrategy.DEFAULT
+    """Whether an update first adds new nodes, or first removes old ones."""
     labels: Mapping[str, str] = field(default_factory=dict)
+    """Your own Kubernetes labels of the nodes."""
     taints: tuple[Taint, ...] = ()
     """The owner's taints, which are added to ours."""
 

@@ -20,21 +20,31 @@ class PeerSide:
     """What to configure in the peer's account."""
 
     provider: pulumi.ProviderResource
+    """A provider for the peer's account and region."""
     route_table_ids: tuple[str, ...] = ()
+    """Route tables that get a route to the deployment's VPC."""
     security_group_ids: tuple[str, ...] = ()
+    """Security groups of clients, which may then connect to the services."""
     dns_resolution: bool = False
+    """Whether host names resolve to private addresses across the peering."""
     source_security_group_ids: tuple[str, ...] = ()
     """These groups of brokers and databases admit the deployment's VPC on `source_ports`."""
     source_ports: tuple[PortRange, ...] = ()
+    """The ports of brokers and databases in the peer's VPC."""
 
 
 @dataclass(frozen=True, kw_only=True)
 class PeerVpc:
     name: str
+    """Names the peering and its routes."""
     vpc_id: pulumi.Input[str]
+    """The ID of the other VPC."""
     account: str
+    """The ID of its account."""
     region: str
+    """Its region."""
     cidrs: tuple[IPv4Network, ...]
+    """Its networks, to which routes are added."""
     side: PeerSide | None = None
     """If not set, the peer's owner accepts the peering and adds routes."""
 

@@ -17,8 +17,6 @@ from clickhouse_byoc import aws, azure, gcp, kubernetes
 from tests.infra.library.programs import SMALL
 from tests.package.argument_types import sources
 
-UNDESCRIBED = {f"aws/{name}.py" for name in ("cluster", "hub", "network", "node_pool", "peering")}
-"""Files of components/aws in which descriptions are still missing."""
 UNCHANGED = """
 import gc, logging, os, sys, threading, warnings
 import pulumi, pulumi.runtime, pulumi_aws, pulumi_azure, pulumi_gcp, pulumi_kubernetes
@@ -140,4 +138,4 @@ def test_editors_show_a_description_of_every_argument():
     files = classes | {file.resolve(): None for file in sources()}
     missing = {file: list(undescribed_fields(file, names)) for file, names in files.items()}
     missing = {f"{file.parent.name}/{file.name}": each for file, each in missing.items() if each}
-    assert missing.keys() == UNDESCRIBED, missing
+    assert missing == {}
