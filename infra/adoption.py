@@ -1,4 +1,4 @@
-"""Adopts a warehouse or a service that exists before the code declares it."""
+"""Adopts a warehouse, a service or a pipe that exists before the code declares it."""
 
 import os
 from http import HTTPStatus
@@ -29,11 +29,12 @@ def adopt_existing(
     if not live or "deletionTimestamp" in live["metadata"]:
         return opts
     present = values_of(live)
-    for key in fixed_keys(kind):
-        if declared.get(key, present[key]) != present[key]:
+    for key in fixed_keys(kind, present):
+        if declared.get(key, present.get(key)) != present.get(key):
             raise pulumi.RunError(
                 f"The {kind.lower()} {name} exists already, and its {key} is fixed at"
-                f" {value_text(present[key])}. Declare that value to adopt it, or use another name."
+                f" {value_text(present.get(key))}. Declare that value to adopt it, or use another"
+                " name."
             )
     return opts.merge(pulumi.ResourceOptions(import_=f"{NAMESPACE}/{name}"))
 

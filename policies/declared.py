@@ -1,16 +1,18 @@
-"""Shows the rules what the code declares for a warehouse or a service: see decision 0191."""
+"""Shows the rules what the code declares for an object: see decision 0191."""
 
 from clickhouse_byoc.contract.declared.keys import KEYS
 from clickhouse_byoc.contract.declared.record import recorded_values
 from clickhouse_byoc.contract.declared.specs import SCHEMAS, new_spec
+from clickhouse_byoc.contract.names import API_VERSION
 from clickhouse_byoc.contract.schemas.defaults import with_defaults
-from clickhouse_byoc.policies.images import OWN_OBJECTS
 from clickhouse_byoc.policies.rule import Props
+
+TYPES = {f"kubernetes:{API_VERSION}:{kind}" for kind in KEYS}
 
 
 def as_declared(type_: str, props: Props) -> Props:
     """The engine passes the spec with which the object was created, because it ignores changes."""
-    declared = recorded_values(props) if type_ in OWN_OBJECTS else None
+    declared = recorded_values(props) if type_ in TYPES else None
     if declared is None:
         return props
     kind = type_.rpartition(":")[2]

@@ -10,11 +10,13 @@ from clickhouse_byoc.cli.deployments.options import YesOption
 from clickhouse_byoc.cli.options import JsonOption, NamespaceOption
 from clickhouse_byoc.cli.output import column, json_value, print_json, print_line, print_table, say
 from clickhouse_byoc.cli.stack import StackOption
+from clickhouse_byoc.contract.declared.lines import REAPPLY
 from clickhouse_byoc.contract.names import NAMESPACE
-from clickhouse_byoc.warehouses.server.user_statements import UserAccess
+from clickhouse_byoc.contract.users import UserAccess
 
 if TYPE_CHECKING:
-    from clickhouse_byoc.operations.services.users import DatabaseUser, Users
+    from clickhouse_byoc.operations.services.users import Users
+    from clickhouse_byoc.warehouses.server.user_listing import DatabaseUser
 
 ServiceArgument = Annotated[
     str, typer.Argument(metavar="SERVICE", help="Any service of the warehouse: they share users.")
@@ -23,7 +25,7 @@ UserArgument = Annotated[str, typer.Argument(metavar="USER", help="Name of the u
 
 app = typer.Typer(
     name="user",
-    help="Manage database users: list, create, rotate-password, drop.",
+    help="Manage database users: list, create, password, rotate-password, drop.",
     no_args_is_help=True,
     add_completion=False,
     rich_markup_mode=None,
@@ -77,6 +79,17 @@ def create(
     print_password(user, password, as_json=as_json)
 
 
+@app.command("password")
+def show_password(
+    service: ServiceArgument,
+    name: UserArgument,
+    stack: StackOption = None,
+    namespace: NamespaceOption = NAMESPACE,
+) -> None:
+    """Print the password of a user that the code declares."""
+    print_line(users_of(service, stack, namespace).stored_password(name))
+
+
 @app.command()
 def rotate_password(
     service: ServiceArgument,
@@ -104,7 +117,12 @@ def drop(
     if not yes:
         require_terminal("byoc user drop")
         confirm(f"Drop the user {name}? Its clients can no longer log in.")
-    print_line(f"{users_of(service, stack, namespace).drop(name).name} was dropped.")
+    users = users_of(service, stack, namespace)
+    declared = dict(users.find_secret(name)[0].users)
+    dropped = users.drop(name).name
+    print_line(f"{dropped} was dropped.")
+    if dropped in declared:
+        say(f"The code declares this user. `{REAPPLY}` or an edit of its access creates it again.")
 
 
 def users_of(service: str, stack: str | None, namespace: str) -> Users:

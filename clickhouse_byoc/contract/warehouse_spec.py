@@ -25,6 +25,7 @@ from clickhouse_byoc.contract.schemas.parts import (
 from clickhouse_byoc.contract.schemas.records import schema_of
 from clickhouse_byoc.contract.server_config import SERVER_CONFIG, ServerConfig
 from clickhouse_byoc.contract.storage import Garbage
+from clickhouse_byoc.contract.users import MAX_USERS, USERS_BY_NAME, UserSpec
 from clickhouse_byoc.contract.volume import Volume
 from clickhouse_byoc.contract.warehouse_rules import SPEC_RULES
 
@@ -299,6 +300,18 @@ class WarehouseSpec:
         BackupPlan,
         Field("Scheduled backups of the warehouse, written by its primary.", defaulted=True),
     ] = BackupPlan()
+    users: Annotated[
+        tuple[tuple[str, UserSpec], ...],
+        Field(
+            "Database users by name, each with access, databases, passwordSecret and adopt. An"
+            " entry is applied when it changes.",
+            convert=USERS_BY_NAME,
+            maxProperties=MAX_USERS,
+        ),
+    ] = ()
+    users_revision: Annotated[
+        str, Field("A new value applies the access of all these users again.", maxLength=64)
+    ] = ""
     restore_from: Annotated[
         RestoreFrom | None,
         Field("Restore a backup into this new warehouse. Services can be added right away."),

@@ -15,6 +15,7 @@ from clickhouse_byoc.contract.schemas.fields import Field, list_map
 from clickhouse_byoc.contract.schemas.records import read
 from clickhouse_byoc.contract.storage import StorageStatus
 from clickhouse_byoc.contract.table_restore import TableRestore
+from clickhouse_byoc.contract.users import UserStatus
 from clickhouse_byoc.contract.warehouse_data import WarehouseData
 from clickhouse_byoc.contract.warehouse_spec import SYSTEM_TABLES_FLAG
 
@@ -131,6 +132,9 @@ class WarehouseStatus(WarehouseReport):
         WarehouseData | None, Field("Size of the data, and how fast new replicas got it.")
     ] = None
     loss: Annotated[Loss, Field("Parts that ClickHouse has given up.")] = Loss()
+    users: Annotated[
+        tuple[UserStatus, ...], Field("The users of the spec, as last seen.", items="One user.")
+    ] = ()
     erase_refused_at: Annotated[
         datetime | None, Field("Since when the bucket refuses to erase the deleted data.")
     ] = None

@@ -40,6 +40,7 @@ from clickhouse_byoc.controller.clickhouse.sql_client import HttpSql, Sql
 from clickhouse_byoc.controller.cloud_upkeep import keep_up
 from clickhouse_byoc.controller.collection.metrics import StorageMetrics
 from clickhouse_byoc.controller.collection.passes import Passes, collect_forever
+from clickhouse_byoc.controller.declared_users import DeclaredUsers
 from clickhouse_byoc.controller.health import certificates, late_mutations, loss_survey, part_watch
 from clickhouse_byoc.controller.health.exemptions import Exemptions
 from clickhouse_byoc.controller.health.loss_survey import SURVEY_TIMEOUT, LossSurvey
@@ -97,6 +98,7 @@ class Controller:
     patch_cleanup: PatchCleanup
     write_checks: WriteChecks
     exemptions: Exemptions
+    users: DeclaredUsers
     expiries: certificates.ServiceCertificates
     losses: LossSurvey
     parts: part_watch.PartWatch
@@ -149,6 +151,7 @@ class Controller:
                 asyncio.create_task(search_forever(self.backup_search, self.operator.may_act)),
                 asyncio.create_task(check_forever(self.write_checks.due, self.operator.may_act)),
                 asyncio.create_task(check_forever(self.exemptions.due, self.operator.may_act)),
+                asyncio.create_task(check_forever(self.users.due, self.operator.may_act)),
                 asyncio.create_task(
                     check_forever(self.losses.due, self.operator.may_act, loss_survey.EVERY)
                 ),
@@ -279,6 +282,7 @@ def build_controller(
             clock=now,
         ),
         exemptions=Exemptions(cluster=cluster, sql=sql, namespace=namespace),
+        users=DeclaredUsers(kube=kube, cluster=cluster, sql=sql, namespace=namespace),
         expiries=expiries,
         losses=losses,
         parts=part_watch.PartWatch(survey=losses, sql=sql, clock=now),

@@ -1,29 +1,37 @@
-"""Compares warehouses and services with what their code declares: see decision 0191."""
+"""Compares warehouses, services and pipes with what their code declares: see decision 0191."""
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
-from clickhouse_byoc.contract.declared.keys import KEYS, Values, find_key, section_of
+from clickhouse_byoc.contract.declared.keys import KEYS, Values, find_key, request_keys, section_of
 from clickhouse_byoc.contract.declared.lines import REAPPLY
 from clickhouse_byoc.contract.declared.record import (
     KeyChange,
     changed_keys,
     find_drift,
     reapply,
+    stored_values,
     value_text,
     values_of,
 )
 from clickhouse_byoc.contract.declared.specs import new_spec, read_values
 from clickhouse_byoc.contract.documents import Document, ReadOnlyDocument
 from clickhouse_byoc.contract.outline import warehouse_name_of
+from clickhouse_byoc.contract.pipes.objects import service_name_of
 from clickhouse_byoc.contract.stored_spec import stored_spec
-from clickhouse_byoc.operations.cluster import SERVICE, WAREHOUSE, Cluster
+from clickhouse_byoc.contract.users import UserAccess, declared_name_problem
+from clickhouse_byoc.errors import OperationError
+from clickhouse_byoc.operations.cluster import PIPE, SERVICE, WAREHOUSE, Cluster
 from clickhouse_byoc.operations.existing_objects import existing_object
+from clickhouse_byoc.warehouses.server.user_listing import DatabaseUser
 
-KINDS = {kind.name: kind for kind in (WAREHOUSE, SERVICE)}
-BASIS = ("access", "memoryGib", "disk", "storageProfile", "version")
+KINDS = {kind.name: kind for kind in (WAREHOUSE, SERVICE, PIPE)}
+BASIS = (
+    *("access", "memoryGib", "disk", "storageProfile", "version"),
+    *("source.bucket.url", "source.kafka.topics", "source.postgres.host"),
+)
 """The defaults of other keys depend on these."""
 
 
@@ -41,12 +49,21 @@ def subject_of(document: ReadOnlyDocument) -> str:
 
 
 def read_objects(cluster: Cluster, namespace: str, warehouse: str | None = None) -> list[Document]:
-    """Returns the warehouses and then the services: all, or those of one warehouse."""
-    services = cluster.list(SERVICE, namespace)
+    """Returns the warehouses, the services and the pipes: all, or those of one warehouse."""
+    services, pipes = cluster.list(SERVICE, namespace), cluster.list(PIPE, namespace)
     if warehouse is None:
-        return [*cluster.list(WAREHOUSE, namespace), *services]
-    own = (each for each in services if warehouse_name_of(each) == warehouse)
-    return [existing_object(cluster, WAREHOUSE, warehouse, namespace), *own]
+        return [*cluster.list(WAREHOUSE, namespace), *services, *pipes]
+    own = {e["metadata"]["name"]: e for e in services if warehouse_name_of(e) == warehouse}
+    loading = (each for each in pipes if service_name_of(each) in own)
+    return [existing_object(cluster, WAREHOUSE, warehouse, namespace), *own.values(), *loading]
+
+
+def find_objects(
+    cluster: Cluster, namespace: str, names: Iterable[tuple[str, str]]
+) -> list[Document]:
+    """Returns the objects that exist, given kinds and names. The role for plans may not list."""
+    found = (cluster.find(KINDS[kind], name, namespace) for kind, name in names if kind in KINDS)
+    return list(filter(None, found))
 
 
 def find_objects(
@@ -94,21 +111,52 @@ def is_set(patch: ReadOnlyDocument, path: Sequence[str]) -> bool:
     return name in patch and (not rest or patch[name] is None or is_set(patch[name], rest))
 
 
-def export_section(documents: Sequence[Document]) -> Document:
-    """Returns the entry of `byoc:warehouses` for a warehouse and its services, in that order."""
-    warehouse, *services = documents
-    services.sort(key=lambda each: values_of(each)["role"] != "primary")
-    return entry_of(warehouse) | {"services": [entry_of(each) for each in services]}
+def export_section(documents: Sequence[Document], users: Sequence[DatabaseUser] = ()) -> Document:
+    """Returns the entry of `byoc:warehouses` for the objects of one warehouse, which comes first.
+    It adopts those of its database `users` that are not declared yet and have a level."""
+    warehouse, *others = documents
+    section, services = entry_of(warehouse), [e for e in others if e["kind"] == "Service"]
+    entries = {each.name: adopting_entry(each) for each in users if is_declarable(each)}
+    entries |= section.pop("users", {})
+    if entries:
+        section["users"] = [{"name": name, **entry} for name, entry in sorted(entries.items())]
+    section["services"] = []
+    for service in sorted(services, key=lambda each: values_of(each)["role"] != "primary"):
+        entry = entry_of(service)
+        pipes = [entry_of(each) for each in others if service_name_of(each) == entry["name"]]
+        section["services"].append(entry | ({"pipes": pipes} if pipes else {}))
+    return section
+
+
+def read_database_users(cluster: Cluster, documents: Sequence[Document]) -> list[DatabaseUser]:
+    """Asks a service among the objects that runs, and wakes none."""
+    from clickhouse_byoc.operations.services.users import Users  # loads the SQL client
+    from clickhouse_byoc.operations.services.view import service_view
+
+    for view in (service_view(each) for each in documents if each["kind"] == "Service"):
+        if view.ready_replicas:
+            return Users(cluster=cluster, view=view).all()
+    raise OperationError("No service of the warehouse is running.")
+
+
+def is_declarable(user: DatabaseUser) -> bool:
+    return user.access in tuple(UserAccess) and not declared_name_problem(user.name)
+
+
+def adopting_entry(user: DatabaseUser) -> Document:
+    databases = {"databases": list(user.databases)} if user.databases else {}
+    return {"access": str(user.access), **databases, "adopt": True}
 
 
 def entry_of(document: ReadOnlyDocument) -> Document:
     """Leaves out each key whose value a new object gets anyway."""
-    kind, values = document["kind"], values_of(document)
+    kind, values = document["kind"], stored_values(document)
     basis: Values = {name: values[name] for name in BASIS if name in values}
     plain, based = (read_values(kind, new_spec(kind, each)) for each in ({}, basis))
-    usual = based | {name: plain.get(name) for name in BASIS}
+    usual = based | {name: plain.get(name) for name in basis}
     own = {name: value for name, value in values.items() if value != usual.get(name)}
     if "scaling.horizontal" in values:
         own.pop("replicas", None)
-    own.pop("warehouse", None)
+    for name in ("warehouse", "service", *request_keys(kind)):
+        own.pop(name, None)
     return {"name": document["metadata"]["name"], **section_of(kind, own)}

@@ -20,6 +20,7 @@ MAX_SHOWN_LENGTH = 100
 SMELLS_OF_SECRET = re.compile(r"key|secret|password|token|credential", re.IGNORECASE)
 LOOKS_SECRET = re.compile(
     r"[th]skey-|AKIA[0-9A-Z]{16}|-----BEGIN |://[^/\s:]+:[^/\s]+@|password\": "
+    r"|[?&-](Signature|sig)="
 )
 
 

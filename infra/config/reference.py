@@ -4,7 +4,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from datetime import date
 from enum import Enum
 from ipaddress import IPv4Network
-from typing import Any, NamedTuple, get_args
+from typing import Any, NamedTuple, get_args, get_origin
 
 from pydantic import BaseModel
 from pydantic.fields import FieldInfo
@@ -13,6 +13,7 @@ from clickhouse_byoc.infra.config.clouds import CLOUDS, COUNTERPARTS
 from clickhouse_byoc.infra.config.document import NAMESPACE
 from clickhouse_byoc.infra.config.minor_versions import MinorVersion
 from clickhouse_byoc.infra.config.section import Secret, Section
+from clickhouse_byoc.infra.config.spelling import meant_kind
 from clickhouse_byoc.infra.config.stack import Cloud
 
 TYPE_NAMES = {
@@ -132,7 +133,7 @@ def _section(annotation: Any) -> type[Section] | None:
 
 
 def _is_list(annotation: Any) -> bool:
-    return getattr(annotation, "__origin__", None) is tuple
+    return get_origin(meant_kind(annotation)) is tuple
 
 
 def _type_name(annotation: Any) -> str:

@@ -2,7 +2,7 @@
 
 import re
 from collections.abc import Callable
-from typing import Annotated, NamedTuple
+from typing import Annotated, ClassVar, NamedTuple
 
 from pydantic import (
     AfterValidator,
@@ -26,6 +26,8 @@ class Section(BaseModel):
         defer_build=True,
         use_enum_values=False,
     )
+    keeps_text: ClassVar[bool] = False
+    """Its texts, and those of its sections, are SQL or data. They are neither trimmed nor split."""
 
 
 class Finding(NamedTuple):
@@ -71,6 +73,16 @@ def pattern_validator(pattern: str, what: str, right: str) -> Callable[[str], st
         return value
 
     return check
+
+
+def name_validator(longest: int) -> AfterValidator:
+    return AfterValidator(
+        pattern_validator(
+            rf"(?=.{{1,{longest}}}$)[a-z]([-a-z0-9]*[a-z0-9])?",
+            "is not a valid name",
+            f"Use 1 to {longest} lower-case letters, digits and hyphens, beginning with a letter",
+        )
+    )
 
 
 def rewrite_validator(rewrite: Callable[[str], str]) -> BeforeValidator:

@@ -42,15 +42,19 @@ class Normalizer:
         self.lost: list[ErrorDetails] = []
         self.entries_left = MAX_YAML_ENTRIES
         """Lists on one line get the limit that the file's own lists have."""
+        self.keeps_text = False
 
     def section(self, value: Mapping[str, Any], model: type[Section], path: Path) -> dict[str, Any]:
         """Keys without a value count as not set."""
         fields = {field.alias or name: field for name, field in model.model_fields.items()}
-        return {
+        outer, self.keeps_text = self.keeps_text, self.keeps_text or model.keeps_text
+        found = {
             key: self.field(item, fields[key].annotation, (*path, key)) if key in fields else item
             for key, item in value.items()
             if item is not None or key not in fields
         }
+        self.keeps_text = outer
+        return found
 
     def field(self, value: Any, annotation: Any, path: Path) -> Any:
         if path[-1] == "version" and isinstance(value, str):
@@ -96,7 +100,8 @@ class Normalizer:
         ]
 
     def split(self, item: Any) -> list[Any]:
-        found = split_list(item) if isinstance(item, str) and self.entries_left > 0 else [item]
+        is_line = isinstance(item, str) and not self.keeps_text
+        found = split_list(item) if is_line and self.entries_left > 0 else [item]
         self.entries_left -= len(found) - 1
         return found if self.entries_left >= 0 else [item]
 
@@ -112,7 +117,7 @@ class Normalizer:
     def text(self, value: Any, path: Path) -> Any:
         typed = self.typed.values.get(path)
         if typed is None:
-            return tidy(value) if isinstance(value, str) else value
+            return tidy(value) if isinstance(value, str) and not self.keeps_text else value
         if typed != go_text(value):
             self.lose(path, typed, *cause(typed, go_text(value)))
         return typed

@@ -8,6 +8,7 @@ from clickhouse_byoc.contract.service_spec import Access as Access
 from clickhouse_byoc.contract.service_spec import Role as Role
 from clickhouse_byoc.contract.storage import Garbage
 from clickhouse_byoc.contract.warehouse_spec import Disk as Disk
+from clickhouse_byoc.infra.config.pipe_checks import check_pipes
 from clickhouse_byoc.infra.config.section import (
     Finding,
 )
@@ -33,6 +34,10 @@ def check_warehouses(config: "AnyConfig") -> Iterator[Finding]:
         yield from _check_storage(warehouse, path)
         yield from _check_roles(warehouse, path)
         yield from check_server_config(warehouse.server_config, path)
+        for position, user in enumerate(warehouse.users):
+            if any(other.name == user.name for other in warehouse.users[:position]):
+                place = (*path, "users", position, "name")
+                yield Finding(place, "is used twice", "Use a unique name")
         shared = as_requested(warehouse.server_config)
         for position, service in enumerate(warehouse.services):
             service_path = (*path, "services", position)
@@ -51,6 +56,7 @@ def check_warehouses(config: "AnyConfig") -> Iterator[Finding]:
                     also=(("endpoints", "mysql"),),
                 )
     yield from _check_tls_names(config)
+    yield from check_pipes(config)
 
 
 def _check_storage(warehouse: WarehouseConfig, path: tuple[str | int, ...]) -> Iterator[Finding]:

@@ -35,16 +35,19 @@ from clickhouse_byoc.contract.service_spec import SPEC as SERVICE
 from clickhouse_byoc.contract.service_spec import Access as Access
 from clickhouse_byoc.contract.service_spec import Role as Role
 from clickhouse_byoc.contract.storage import Garbage
+from clickhouse_byoc.contract.users import MAX_USERS
 from clickhouse_byoc.contract.volume import Throughput, Volume
 from clickhouse_byoc.contract.warehouse_spec import SPEC as WAREHOUSE
 from clickhouse_byoc.contract.warehouse_spec import Disk as Disk
 from clickhouse_byoc.errors import InvalidRequestError
 from clickhouse_byoc.infra.config.backups import BackupConfig
 from clickhouse_byoc.infra.config.cidr import Cidr
+from clickhouse_byoc.infra.config.pipes import PipeConfig
 from clickhouse_byoc.infra.config.section import (
     AnyCase,
     FinalDot,
     Section,
+    name_validator,
     pattern_validator,
     wrong,
 )
@@ -52,6 +55,7 @@ from clickhouse_byoc.infra.config.server_config import (
     OwnServerConfig,
     SecretName,
 )
+from clickhouse_byoc.infra.config.users import UserConfig
 
 
 class StorageProfile(StrEnum):
@@ -78,16 +82,6 @@ class Day(StrEnum):
     FRIDAY = "Fri"
     SATURDAY = "Sat"
     SUNDAY = "Sun"
-
-
-def _name(longest: int) -> AfterValidator:
-    return AfterValidator(
-        pattern_validator(
-            rf"(?=.{{1,{longest}}}$)[a-z]([-a-z0-9]*[a-z0-9])?",
-            "is not a valid name",
-            f"Use 1 to {longest} lower-case letters, digits and hyphens, beginning with a letter",
-        )
-    )
 
 
 def _replica_memory(gib: int) -> int:
@@ -126,8 +120,8 @@ Clock = Annotated[
 DisplayName = Annotated[str, Field(min_length=1, max_length=MAX_DISPLAY_NAME_LENGTH)]
 Replicas = Annotated[int, Field(ge=1, le=MAX_REPLICAS)]
 ReplicaMemory = Annotated[int, AfterValidator(_replica_memory)]
-WarehouseName = Annotated[str, _name(MAX_WAREHOUSE_NAME_LENGTH)]
-ServiceName = Annotated[str, _name(MAX_SERVICE_NAME_LENGTH)]
+WarehouseName = Annotated[str, name_validator(MAX_WAREHOUSE_NAME_LENGTH)]
+ServiceName = Annotated[str, name_validator(MAX_SERVICE_NAME_LENGTH)]
 
 
 class IdleConfig(Section):
@@ -251,6 +245,7 @@ class ServiceConfig(Section):
     tags: dict[Annotated[str, _tag(TAG_KEY)], Annotated[str, _tag(TAG_VALUE)]] = Field(
         {}, max_length=MAX_TAGS, description="Your own labels, for lists and costs"
     )
+    pipes: tuple[PipeConfig, ...] = Field((), description="Pipes whose rows this service loads")
 
 
 class KeeperConfig(Section):
@@ -347,6 +342,7 @@ class WarehouseConfig(Section):
     server_config: OwnServerConfig | None = Field(
         None, description="Your own server configuration for all services"
     )
+    users: tuple[UserConfig, ...] = Field((), max_length=MAX_USERS, description="Database users")
     services: tuple[ServiceConfig, ...] = Field(
         min_length=1,
         description="One primary and any number of secondaries",

@@ -1,5 +1,5 @@
-"""Buckets, volumes, warehouses and services that a stack file no longer has. They are deleted only
-if `byoc:allowDeletion` names them."""
+"""Buckets, volumes, warehouses, services and pipes that a stack file no longer has. They are
+deleted only if `byoc:allowDeletion` names them."""
 
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
@@ -23,7 +23,9 @@ from clickhouse_byoc.infra.fixed.state import (
 from clickhouse_byoc.infra.log_store import all_warehouses
 
 STATEFUL_SET = "kubernetes:apps/v1:StatefulSet"
-WAREHOUSE, SERVICE = (f"kubernetes:{API_VERSION}:{kind}" for kind in ("Warehouse", "Service"))
+WAREHOUSE, SERVICE, PIPE = (
+    f"kubernetes:{API_VERSION}:{kind}" for kind in ("Warehouse", "Service", "Pipe")
+)
 VOLUMES = {
     "monitoring-prometheus": "monitoring",
     "monitoring-alertmanager": "monitoring",
@@ -68,6 +70,10 @@ def cluster_holders(resources: Sequence[Resource], config: AnyConfig) -> Iterato
         # The entry of a warehouse covers its services.
         if text_at(values_of(each), "spec", "warehouse") in (None, *warehouses):
             yield Holder(entry=f"service/{name}", field=field, is_kept=name in services)
+    # A pipe holds its position in the source. A new one would load all rows again.
+    pipes = {p.name for each in warehouses.values() for s in each.services for p in s.pipes}
+    for name in (name_of(each).removeprefix("pipe-") for each in of_type(resources, PIPE)):
+        yield Holder(entry=f"pipe/{name}", field="warehouses", is_kept=name in pipes)
 
 
 def confirmation_problems(holders: Iterable[Holder], allowed: Sequence[str]) -> Iterator[Problem]:

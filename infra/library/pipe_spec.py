@@ -4,18 +4,15 @@ The API server checks patterns, limits and rules, also in a preview.
 """
 
 import inspect
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
 import pulumi
 from pydantic.alias_generators import to_snake
 
-from clickhouse_byoc.contract.destinations import Destination, check_source
 from clickhouse_byoc.contract.documents import Document
-from clickhouse_byoc.contract.pipes.sources import source_from
 from clickhouse_byoc.contract.schemas.parts import Schema
-from clickhouse_byoc.errors import InvalidRequestError
 from clickhouse_byoc.infra.config.problem import Problem
 
 TYPES: Mapping[str, tuple[type | tuple[type, ...], str]] = {
@@ -30,14 +27,12 @@ TYPES: Mapping[str, tuple[type | tuple[type, ...], str]] = {
 @dataclass
 class SpecReader:
     problems: list[Problem] = field(default_factory=list)
-    has_outputs: bool = False
 
     def read(self, schema: Schema, value: Any, path: str) -> Any:
         if isinstance(value, pulumi.Output) or inspect.isawaitable(value):
             if "object" in (schema["type"], schema.get("items", {}).get("type")):
                 right = "Use a plain value, with Outputs in its fields"
                 self.refuse(path, "<Output>", "must be known while the program runs", right)
-            self.has_outputs = True
             return pulumi.Output.from_input(value)
         expected, words = TYPES[schema["type"]]
         if not isinstance(value, expected):
@@ -69,39 +64,3 @@ class SpecReader:
 
     def refuse(self, path: str, held: str | None, wrong: str, right: str) -> None:
         self.problems.append(Problem(field=path, held=held, wrong=wrong, right=right))
-
-
-def shape_problems(source: Document, destination: Document) -> Iterator[Problem]:
-    if len(source) != 1:
-        right = "Set one of bucket, kafka and postgres"
-        yield Problem(field="source", held="a dict", wrong=f"has {len(source)} kinds", right=right)
-    elif "postgres" not in source:
-        for name in ("table", "columns"):
-            if name not in destination:
-                right = "Set it: a program does not read the source"
-                yield Problem(field=f"destination.{name}", held=None, wrong="", right=right)
-
-
-def source_problems(
-    section: Document, credentials: Sequence[str] | None, destinations: Sequence[Destination]
-) -> Iterator[Problem]:
-    """Checks the addresses and credentials of a source whose Outputs are resolved.
-
-    `credentials` lists the keys that were given. It is None if the user brings their own Secret.
-    """
-    source = source_from(section)
-    try:
-        for address in source.addresses:
-            check_source(destinations, address)
-    except InvalidRequestError as error:
-        wrong = f"is refused. {error.problem.removesuffix('.')}"
-        right = "Use HOST:PORT of a source that is in destinations of the deployment"
-        yield Problem(field="source", held="its address", wrong=wrong, right=right)
-    needed = sorted(map(str, source.credentials))
-    if credentials is not None and sorted(credentials) != needed:
-        yield Problem(
-            field="credentials",
-            held=", ".join(credentials) or None,
-            wrong="does not fit the authentication of the source",
-            right=f"Set {' and '.join(needed)}" if needed else "Remove it",
-        )

@@ -12,14 +12,15 @@ from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.names import NAMESPACE, PIPE_LABEL
 from clickhouse_byoc.contract.pipes.model import MAX_PIPE_NAME_LENGTH, SECRET_PREFIX, SPEC
 from clickhouse_byoc.infra.config.destinations import destinations_of
+from clickhouse_byoc.infra.config.pipe_checks import shape_problems, source_problems
 from clickhouse_byoc.infra.config.problem import Problem
 from clickhouse_byoc.infra.library.deployment import BaseDeployment
 from clickhouse_byoc.infra.library.errors import ArgumentError, python_problem
 from clickhouse_byoc.infra.library.pipe_inputs import PipeSettings
-from clickhouse_byoc.infra.library.pipe_spec import SpecReader, shape_problems, source_problems
+from clickhouse_byoc.infra.library.pipe_spec import SpecReader
 from clickhouse_byoc.infra.library.warehouse_list import WarehouseList
 from clickhouse_byoc.infra.library.warehouses import Service
-from clickhouse_byoc.infra.warehouses import LABELS, create_object
+from clickhouse_byoc.infra.warehouses import LABELS, create_pipe, is_plain
 
 NAME = re.compile(rf"[a-z]([a-z0-9-]{{0,{MAX_PIPE_NAME_LENGTH - 2}}}[a-z0-9])?")
 
@@ -32,7 +33,8 @@ class PipeArgs(PipeSettings):
     name: NotRequired[str]
     """The name of the pipe. It defaults to the name of the resource."""
     credentials: NotRequired[Mapping[str, pulumi.Input[str]]]
-    """The credentials for the source. They are stored in a Secret, and encrypted in the state."""
+    """The credentials for the source. They are stored in a Secret, and encrypted in the state.
+    With `credentials_secret` instead, they stay out of the state."""
 
 
 class Pipe(pulumi.ComponentResource):
@@ -63,17 +65,18 @@ class Pipe(pulumi.ComponentResource):
             refuse(source, source_problems(section, keys, destinations))
             return section
 
-        if reader.has_outputs:
-            spec["source"] = pulumi.Output.from_input(spec["source"]).apply(check)
-        else:
+        if is_plain(spec["source"]):
             check(spec["source"])
+        else:  # through this field, the pipe waits for the check
+            checked = pulumi.Output.from_input(spec["source"]).apply(check)
+            spec["service"] = checked.apply(lambda _: service)
         super().__init__("byoc:kubernetes:Pipe", name, None, opts)
         child = pulumi.ResourceOptions(
             parent=self, provider=warehouses.registered.kubernetes, depends_on=after
         )
         if credentials:
             spec["credentialsSecret"] = create_secret(name, own_name, credentials, child)
-        made = create_object(name, "Pipe", {"name": own_name}, spec, child)
+        made = create_pipe(name, own_name, spec, child)
         self.name = made.id.apply(lambda _: own_name)
         self.register_outputs({"name": self.name})
 

@@ -32,6 +32,8 @@ class WarehouseList:
 
     def add_service(self, source: str, values: Mapping[str, Any], position: int) -> ServiceConfig:
         service = read_arguments(source, values, ServiceConfig, {}).document
+        if "pipes" in service:
+            raise TypeError(f"{source}: declare its pipes as Pipe resources")
         declared, warehouse = list(self._declared), self._declared[position]
         if "services" not in warehouse and service.get("role") == "secondary":
             problem = Problem(

@@ -29,6 +29,7 @@ from clickhouse_byoc.infra.config.gcp.stack import GcpStackConfig
 from clickhouse_byoc.infra.config.kubernetes.stack import KubernetesStackConfig
 from clickhouse_byoc.infra.config.minor_versions import MinorVersion
 from clickhouse_byoc.infra.config.model_fields import sections_in
+from clickhouse_byoc.infra.config.pipes import PipeConfig
 from clickhouse_byoc.infra.config.section import Secret, Section
 from clickhouse_byoc.infra.config.stack import AwsStackConfig
 from clickhouse_byoc.infra.config.warehouses import ServiceConfig, WarehouseConfig
@@ -56,22 +57,30 @@ PIPE_HEAD = (
     .replace("configuration.md", "objects.md")
     .replace("infra/config", "contract/pipes")
 )
+PIPE_IMPORT = "from clickhouse_byoc.infra.library.pipe_inputs import PipeSettings"
 NOT_OF_PIPES = ("service", "apiFields")
 SCALARS = {"string": "str", "integer": "int", "boolean": "bool"}
+IN_PIPES = set(all_sections(PipeConfig)) - {PipeConfig}
+"""`Pipe` has types for these sections."""
 SHARED = [
     each for each in all_sections(AwsStackConfig) if each in set(all_sections(GcpStackConfig))
 ]
-ALSO_RESOURCES = {WarehouseConfig: ("name", "services"), ServiceConfig: ("name",)}
+ALSO_RESOURCES = {WarehouseConfig: ("name", "services"), ServiceConfig: ("name", "pipes")}
 """The other fields are in a base class, from which the resource's arguments inherit too."""
 PLAIN = {NoneType: "None", IPv4Network: "str | IPv4Network", date: "str | date"}
 
 
 def sources() -> dict[Path, str]:
     inputs = {field_of(AwsStackConfig, pattern) for pattern in SHARED_STAND_INS}
-    shared = [text for each in dict.fromkeys(SHARED) for text in classes(each, inputs)]
+    shared = [
+        text
+        for each in dict.fromkeys(SHARED)
+        if each not in IN_PIPES
+        for text in classes(each, inputs)
+    ]
     pipes = list(record_classes("PipeSettings", PIPE))
     files = {
-        "infra/library/inputs.py": [HEAD.format("arguments on every cloud"), *shared],
+        "infra/library/inputs.py": [HEAD.format("arguments on every cloud"), PIPE_IMPORT, *shared],
         "clickhouse_byoc/aws/inputs.py": of_cloud(AwsStackConfig, AWS, pipes),
         "clickhouse_byoc/gcp/inputs.py": of_cloud(GcpStackConfig, GCP, pipes),
         "clickhouse_byoc/azure/inputs.py": of_cloud(AzureStackConfig, AZURE, pipes),
@@ -115,6 +124,9 @@ def class_name(model: type[Section]) -> str:
 
 
 def classes(model: type[Section], inputs: set[tuple[type[Section], str]]) -> Iterator[str]:
+    if model is PipeConfig:
+        yield f"class {class_name(model)}(PipeSettings):\n    name: str"
+        return
     is_root, lines = class_name(model) == "DeploymentArgs", {}
     for name, field in model.model_fields.items():
         text = "pulumi.Input[str]" if (model, field.alias) in inputs else "str"

@@ -10,9 +10,11 @@ import typer
 from clickhouse_byoc.cli.deployments.options import JsonOption, ParallelOption
 from clickhouse_byoc.cli.output import column, print_json, print_line, print_table, say
 from clickhouse_byoc.cli.stack import StackOption
-from clickhouse_byoc.contract.declared.lines import REAPPLY
+from clickhouse_byoc.contract.declared.lines import NOT_APPLIED, REAPPLY
+from clickhouse_byoc.errors import OperationError
 
 if TYPE_CHECKING:
+    from clickhouse_byoc.operations.deployments.deployment import Deployment
     from clickhouse_byoc.operations.deployments.drift import Drift
     from clickhouse_byoc.operations.deployments.progress import Changed
 
@@ -29,11 +31,25 @@ def drift(
     """
     from clickhouse_byoc.cli.deployments.terminal import Terminal
     from clickhouse_byoc.cli.stack import open_checked_stack
-    from clickhouse_byoc.operations.deployments.drift import find_drift
+    from clickhouse_byoc.operations.deployments.drift import (
+        find_drift,
+        find_key_drift,
+        with_authors,
+    )
     from clickhouse_byoc.operations.deployments.runs import Options
 
-    deployment = open_checked_stack(stack)
-    found = find_drift(deployment, Options(parallel=parallel), Terminal())
+    try:
+        deployment = open_checked_stack(stack)
+    except OperationError:
+        if (library := open_library_stack(stack)) is None:
+            raise
+        say(
+            "This program uses the library, so only declared keys are compared. For its other"
+            " resources, run `pulumi refresh --preview-only`."
+        )
+        deployment, found = library, with_authors(library, find_key_drift(library))
+    else:
+        found = find_drift(deployment, Options(parallel=parallel), Terminal())
     if as_json:
         print_json({"stack": deployment.name, "drift": found})
     else:
@@ -41,6 +57,18 @@ def drift(
     if found:
         say(drift_advice(deployment.name, found))
         raise typer.Exit(DRIFTED)
+
+
+def open_library_stack(stack: str | None) -> Deployment | None:
+    """Returns None unless the state shows that the stack's program uses the library."""
+    from clickhouse_byoc.cli.stack import choose_and_export, open_stack
+    from clickhouse_byoc.infra.nesting import find_components
+
+    try:
+        project, name, state = choose_and_export(stack)
+    except OperationError:  # the caller reports why the stack could not be opened
+        return None
+    return open_stack(project, name) if find_components(state.get("resources") or ()) else None
 
 
 def headline(stack: str, count: int) -> str:
@@ -71,6 +99,8 @@ def drift_advice(stack: str, found: Sequence[Drift | Changed]) -> str:
             f" `byoc refresh --stack {stack} --cluster`, then update the stack."
         )
     of_keys = [any(" is " in name for name in each.properties) for each in found]
+    if all(each.properties and all(NOT_APPLIED in p for p in each.properties) for each in found):
+        return "The controller tries again by itself: docs/users.md#users-as-code."
     keys = f"`{REAPPLY} --stack {stack}` takes the keys back. To keep them, change the code."
     rest = f"`byoc up --stack {stack} --refresh` reverts it. `byoc refresh` accepts it."
     return " ".join([rest] * (not all(of_keys)) + [keys] * any(of_keys))

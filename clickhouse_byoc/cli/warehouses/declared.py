@@ -10,11 +10,13 @@ from clickhouse_byoc.cli.options import NamespaceOption, WarehouseArgument
 from clickhouse_byoc.cli.output import print_line, say
 from clickhouse_byoc.cli.stack import StackOption
 from clickhouse_byoc.contract.names import NAMESPACE
+from clickhouse_byoc.errors import OperationError
 
 
 def reapply(
     name: Annotated[
-        str | None, typer.Argument(metavar="[WAREHOUSE]", help="Only this one, with its services.")
+        str | None,
+        typer.Argument(metavar="[WAREHOUSE]", help="Only this one, with its services and pipes."),
     ] = None,
     stack: StackOption = None,
     namespace: NamespaceOption = NAMESPACE,
@@ -56,14 +58,28 @@ def reapply(
 def export(
     name: WarehouseArgument, stack: StackOption = None, namespace: NamespaceOption = NAMESPACE
 ) -> None:
-    """Print a warehouse with its services as an entry of `byoc:warehouses`.
+    """Print a warehouse with its users, services and pipes as an entry of `byoc:warehouses`.
 
     With that entry in the stack file, the next update adopts them, and changes nothing.
     """
     import yaml
 
     from clickhouse_byoc.cli.connection import connect
-    from clickhouse_byoc.operations.declared import export_section, read_objects
+    from clickhouse_byoc.operations.declared import (
+        export_section,
+        read_database_users,
+        read_objects,
+    )
+    from clickhouse_byoc.warehouses.server.user_listing import CUSTOM
 
-    section = export_section(read_objects(connect(stack), namespace, name))
+    cluster = connect(stack)
+    documents = read_objects(cluster, namespace, name)
+    try:
+        users = read_database_users(cluster, documents)
+    except OperationError as error:
+        say(f"Only declared users are exported, because the others are unknown: {error.problem}")
+        users = []
+    if custom := [each.name for each in users if each.access == CUSTOM]:
+        say(f"No level describes the grants of these users: {', '.join(custom)}.")
+    section = export_section(documents, users)
     print_line(yaml.safe_dump([section], sort_keys=False, allow_unicode=True).rstrip())

@@ -1,13 +1,17 @@
-"""The keys by which code declares a warehouse or a service, and their fields in its spec.
+"""The keys by which code declares a warehouse, a service or a pipe, and their fields in its spec.
 
 The stack file, the library, the plan, drift and the export all use these tables.
 """
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
+from functools import partial
 from typing import Any
 
+from clickhouse_byoc.contract.pipes.model import SPEC as PIPE_SPEC
 from clickhouse_byoc.contract.routing import Routing
+from clickhouse_byoc.contract.schemas.defaults import with_defaults
+from clickhouse_byoc.contract.schemas.parts import Schema
 from clickhouse_byoc.contract.server_config import Group, value_text
 
 Values = dict[str, Any]
@@ -31,6 +35,8 @@ class Key:
     has_entries: bool = False
     """Each entry of this mapping is a key of its own."""
     is_fixed: bool = False
+    is_request: bool = False
+    """Each new value asks for an action, so an earlier value is never brought back."""
 
     @property
     def path(self) -> list[str]:
@@ -66,6 +72,7 @@ WAREHOUSE = (
     Key("backup.startTime"),
     Key("backup.keepDays", "backup.retentionHours", lambda h: h // 24, lambda days: days * 24),
     Key("backup.bucket"),
+    Key("users", has_entries=True),
     *SERVER_CONFIG,
 )
 SERVICE = (
@@ -103,7 +110,12 @@ SERVICE = (
     ),
     *SERVER_CONFIG,
 )
-KEYS: Mapping[str, Sequence[Key]] = {"Warehouse": WAREHOUSE, "Service": SERVICE}
+FIXED_IN_PIPES = (
+    *("service", "destination.database", "destination.table", "source.postgres.database"),
+    *(f"source.bucket.{each}" for each in ("url", "format", "isContinuous")),
+    *(f"source.kafka.{each}" for each in ("topics", "format", "consumerGroup", "offset")),
+)
+FIXED_IN_BUCKET_PIPES = ("destination.columns", "fieldMappings")
 
 IS_ACTION = "a command sets it to ask for one action"
 OF_DEPLOYMENT = "the deployment chooses it"
@@ -112,6 +124,7 @@ WITHOUT_KEY: Mapping[str, Mapping[str, str]] = {
         **dict.fromkeys(
             ("urgentVersion", "forcedVersion", "restoreFrom", "serverConfig.revision"), IS_ACTION
         ),
+        "usersRevision": IS_ACTION,
         **dict.fromkeys(
             ("image", "keeper.image", "dataBucket", "serviceAccount", "credentialsSecret"),
             OF_DEPLOYMENT,
@@ -126,8 +139,36 @@ WITHOUT_KEY: Mapping[str, Mapping[str, str]] = {
         "memory.gib": "it is the present size, between memoryGib and maxMemoryGib",
         "privateEndpoints": "it only records endpoints that the stack file accepts",
     },
+    "Pipe": {"apiFields": "the API only returns them, and they have no effect"},
 }
 """The fields that code cannot declare, each with the reason."""
+
+
+def pipe_keys(schema: Schema, prefix: str = "") -> Iterator[Key]:
+    """Yields a key for each field. Code has the names of the object."""
+    for own, field in schema["properties"].items():
+        name, items = prefix + own, field.get("items", {})
+        if "properties" in field:
+            yield from pipe_keys(field, f"{name}.")
+        elif name not in WITHOUT_KEY["Pipe"]:
+            yield Key(
+                name,
+                read=partial(complete_items, items) if "properties" in items else unchanged,
+                has_entries="additionalProperties" in field,
+                is_fixed=name in FIXED_IN_PIPES,
+                is_request=own in ("restartToken", "resyncToken"),
+            )
+
+
+def complete_items(schema: Schema, items: Sequence[Mapping[str, Any]]) -> Any:
+    return [with_defaults(schema, each) for each in items] or None
+
+
+KEYS: Mapping[str, Sequence[Key]] = {
+    "Warehouse": WAREHOUSE,
+    "Service": SERVICE,
+    "Pipe": tuple(pipe_keys(PIPE_SPEC)),
+}
 
 
 def find_key(kind: str, name: str) -> tuple[Key, list[str]] | None:
@@ -140,8 +181,14 @@ def find_key(kind: str, name: str) -> tuple[Key, list[str]] | None:
     return None
 
 
-def fixed_keys(kind: str) -> list[str]:
-    return [key.name for key in KEYS[kind] if key.is_fixed]
+def fixed_keys(kind: str, present: Values) -> list[str]:
+    """`present` has the values of the object."""
+    further = FIXED_IN_BUCKET_PIPES if "source.bucket.url" in present else ()
+    return [key.name for key in KEYS[kind] if key.is_fixed or key.name in further]
+
+
+def request_keys(kind: str) -> list[str]:
+    return [key.name for key in KEYS[kind] if key.is_request]
 
 
 def values_in(kind: str, section: Mapping[str, Any]) -> Values:

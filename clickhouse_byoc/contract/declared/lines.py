@@ -3,5 +3,6 @@
 import re
 
 REAPPLY = "byoc warehouse reapply"
-KEY_LINE = re.compile(r"((?:warehouse|service) [a-z0-9-]+): (.+ -> .+)")
+NOT_APPLIED = " is not applied: "
+KEY_LINE = re.compile(r"((?:warehouse|service|pipe) [a-z0-9-]+): (.+ -> .+)")
 """Matches the line that the program logs for each key that an update changes."""

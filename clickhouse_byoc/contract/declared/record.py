@@ -7,15 +7,26 @@ import json
 from dataclasses import dataclass
 from typing import Any
 
-from clickhouse_byoc.contract.declared.keys import Values, find_key, fixed_keys, value_at
+from clickhouse_byoc.contract.declared.keys import (
+    Values,
+    find_key,
+    fixed_keys,
+    request_keys,
+    value_at,
+)
+from clickhouse_byoc.contract.declared.lines import NOT_APPLIED
 from clickhouse_byoc.contract.declared.specs import change_spec, read_values
 from clickhouse_byoc.contract.documents import Document, ReadOnlyDocument
 from clickhouse_byoc.contract.names import GROUP
 from clickhouse_byoc.contract.scaling import Mode
+from clickhouse_byoc.contract.schemas.records import read
 from clickhouse_byoc.contract.stored_spec import stored_spec
+from clickhouse_byoc.contract.users import UserSpec, digest
+from clickhouse_byoc.contract.warehouse_status import warehouse_status_of
 
 DECLARED = f"{GROUP}/declared"
 """This annotation has the declared keys with their values, as JSON."""
+USER_PREFIX = "users."
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -47,10 +58,11 @@ def recorded_values(document: ReadOnlyDocument) -> Values | None:
 
 def edited_keys(document: ReadOnlyDocument, declared: Values) -> Values:
     """Returns the keys whose value in the code has changed, with None for those that it has lost.
-    Without a record, it is unknown which edits are meant, so there are none."""
+    Without a record, it is unknown which edits are meant, so only new users count."""
     recorded = recorded_values(document)
     if recorded is None:
-        return {}
+        new = (name for name in declared if name.startswith(USER_PREFIX))
+        return {name: declared[name] for name in new if name not in stored_values(document)}
     names = (name for name in recorded | declared if find_key(document["kind"], name))
     return {name: declared.get(name) for name in names if declared.get(name) != recorded.get(name)}
 
@@ -65,16 +77,20 @@ def follow_code(document: ReadOnlyDocument, declared: Values) -> Document:
 
 def find_fixed_edits(document: ReadOnlyDocument, declared: Values) -> list[KeyChange]:
     """Returns the edits of keys that cannot change."""
-    fixed = fixed_keys(document["kind"])
+    fixed = fixed_keys(document["kind"], values_of(document))
     changes = changed_keys(document, follow_code(document, declared))
     return [each for each in changes if each.key in fixed]
 
 
 def reapply(document: ReadOnlyDocument) -> Document:
     """Returns the object with the recorded value of each key that can change."""
-    fixed = fixed_keys(document["kind"])
+    fixed = fixed_keys(document["kind"], values_of(document))
     changes = {each.key: each.new for each in find_drift(document) if each.key not in fixed}
-    return with_changes(document, changes, recorded_values(document) or {})
+    changed = with_changes(document, changes, recorded_values(document) or {})
+    if any(name.startswith(USER_PREFIX) for name in changes):
+        spec = stored_spec(changed)
+        changed["spec"] = spec | {"usersRevision": digest(spec.get("usersRevision"))}
+    return changed
 
 
 def with_changes(document: ReadOnlyDocument, changes: Values, declared: Values) -> Document:
@@ -84,8 +100,27 @@ def with_changes(document: ReadOnlyDocument, changes: Values, declared: Values) 
     return {**document, "spec": spec}
 
 
-def values_of(document: ReadOnlyDocument) -> Values:
+def stored_values(document: ReadOnlyDocument) -> Values:
     return read_values(document["kind"], stored_spec(document))
+
+
+def values_of(document: ReadOnlyDocument) -> Values:
+    """Returns the live values. A user that has been applied has the access that it has now."""
+    values, revision = stored_values(document), stored_spec(document).get("usersRevision", "")
+    for seen in warehouse_status_of(document).users if document["kind"] == "Warehouse" else ():
+        entry = values.get(name := USER_PREFIX + seen.name)
+        if entry and seen.applied == read(UserSpec, entry).request(revision):
+            live = entry | {"access": seen.access, "databases": list(seen.databases)}
+            values[name] = (
+                {key: each for key, each in live.items() if each} if seen.access else None
+            )
+    return {name: value for name, value in values.items() if value is not None}
+
+
+def describe_unapplied(document: ReadOnlyDocument) -> list[str]:
+    """Returns a line for each user that the controller cannot apply."""
+    users = warehouse_status_of(document).users if document["kind"] == "Warehouse" else ()
+    return [f"{USER_PREFIX}{e.name}{NOT_APPLIED}{e.problem}" for e in users if e.problem]
 
 
 def changed_keys(before: ReadOnlyDocument, after: ReadOnlyDocument) -> list[KeyChange]:
@@ -101,7 +136,7 @@ def find_drift(document: ReadOnlyDocument) -> list[KeyChange]:
         KeyChange(key=name, old=live.get(name), new=value)
         for name, value in declared.items()
         if find_key(document["kind"], name) and live.get(name) != value
-        if not is_automatic(name, live, declared)
+        if not is_automatic(name, live, declared) and name not in request_keys(document["kind"])
     ]
 
 

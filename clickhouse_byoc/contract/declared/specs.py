@@ -4,10 +4,18 @@ from copy import deepcopy
 from typing import Any
 
 from clickhouse_byoc.contract import service_spec, warehouse_spec
-from clickhouse_byoc.contract.declared.keys import KEYS, Values, find_key, put, value_at
+from clickhouse_byoc.contract.declared.keys import (
+    KEYS,
+    Values,
+    find_key,
+    put,
+    request_keys,
+    value_at,
+)
 from clickhouse_byoc.contract.documents import Document, ReadOnlyDocument
 from clickhouse_byoc.contract.limits import MIN_MEMORY_GIB
 from clickhouse_byoc.contract.new_warehouse import new_warehouse_spec
+from clickhouse_byoc.contract.pipes import model as pipe
 from clickhouse_byoc.contract.routing import initial_routing
 from clickhouse_byoc.contract.scaling import INITIAL_POLICY, Mode
 from clickhouse_byoc.contract.schemas.defaults import with_defaults
@@ -15,7 +23,7 @@ from clickhouse_byoc.contract.service_spec import Access
 from clickhouse_byoc.contract.stored_spec import stored_fields
 from clickhouse_byoc.contract.warehouse_spec import Disk
 
-SCHEMAS = {"Warehouse": warehouse_spec.SPEC, "Service": service_spec.SPEC}
+SCHEMAS = {"Warehouse": warehouse_spec.SPEC, "Service": service_spec.SPEC, "Pipe": pipe.SPEC}
 SHARING = ("seeding", "garbage")
 """Without these keys, `byoc verify` decides."""
 
@@ -57,6 +65,8 @@ def new_spec(kind: str, values: Values) -> Document:
     asked = put_values(kind, {}, values)
     if kind == "Warehouse":
         return new_warehouse_spec(asked)
+    if kind == "Pipe":
+        return asked
     low = values.get("memoryGib", MIN_MEMORY_GIB)
     routing = initial_routing(read_only=values.get("access") == Access.READ_ONLY)
     defaults = {
@@ -76,7 +86,8 @@ def change_spec(kind: str, spec: ReadOnlyDocument, changes: Values, declared: Va
     """Returns the spec with changed keys, and with the fields that have to follow them. None stands
     for a key that was removed from the code, which gets the value of a new object."""
     present = read_values(kind, spec)
-    defaults = read_values(kind, new_spec(kind, declared)) | stored_fields(present, SHARING)
+    kept = stored_fields(present, (*SHARING, *request_keys(kind)))
+    defaults = read_values(kind, new_spec(kind, declared)) | kept
     wanted = {name: defaults.get(name) if new is None else new for name, new in changes.items()}
     wanted = {name: new for name, new in wanted.items() if new != present.get(name)}
     changed = put_values(kind, with_defaults(SCHEMAS[kind], spec), wanted)

@@ -1,5 +1,6 @@
 """The sources of a pipe. Fields have the names and values of ClickPipes, where that has them."""
 
+import re
 from dataclasses import dataclass
 from enum import StrEnum
 from typing import Annotated
@@ -24,6 +25,7 @@ KAFKA_TYPES = (
     *("kafka", "redpanda", "msk", "gcmk", "confluent", "warpstream", "azureeventhub", "dokafka"),
 )
 KAFKA_FORMATS = ("JSONEachRow", "Avro", "AvroConfluent")
+CREDENTIALS_IN_URL = re.compile(r"(?i)://[^/]*@|[?&]((X-(Amz|Goog)-)?Signature|sig)=")
 
 
 class SourceKind(StrEnum):
@@ -269,6 +271,12 @@ class SourceSection:
 def source_from(section: ReadOnlyDocument) -> Source:
     """Parses `spec.source`."""
     return read(SourceSection, section).only_source()
+
+
+def has_credentials_in_url(section: ReadOnlyDocument) -> bool:
+    registry = (section.get("kafka") or {}).get("schemaRegistry") or {}
+    urls = (section.get("bucket") or {}).get("url"), registry.get("url")
+    return any(CREDENTIALS_IN_URL.search(url or "") for url in urls)
 
 
 SOURCE = schema_of(SourceSection)

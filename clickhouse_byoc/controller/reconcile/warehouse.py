@@ -50,6 +50,7 @@ from clickhouse_byoc.warehouses.lifecycle.status import (
 )
 from clickhouse_byoc.warehouses.lifecycle.upgrade_end import upgrade_end_condition, with_data_format
 from clickhouse_byoc.warehouses.loss.consequences import loss_conditions
+from clickhouse_byoc.warehouses.server.declared_users import users_condition
 from clickhouse_byoc.warehouses.server.storage_profiles import missing_engine
 from clickhouse_byoc.warehouses.versions import (
     next_images,
@@ -317,6 +318,7 @@ def report(view: WarehousePass, reported: ReportedWarehouse, world: World) -> No
             *filter(None, [view.copied, packed, unended]),
             *encrypted_condition(view.keyring),
             *backup_conditions(before.backups),
+            *users_condition(warehouse, before.users),
             current,
         ],
         encryption=encryption_status(view.keyring),

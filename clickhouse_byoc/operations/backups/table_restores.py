@@ -18,6 +18,7 @@ from clickhouse_byoc.contract.table_restore import (
     current_table_restore,
 )
 from clickhouse_byoc.contract.unreadable import parse_readable
+from clickhouse_byoc.contract.users import SYSTEM_DATABASES
 from clickhouse_byoc.errors import ChangedMeanwhileError, InvalidRequestError, OperationError
 from clickhouse_byoc.operations.backups.backups import Backups
 from clickhouse_byoc.operations.backups.restore_source import no_usable_backup
@@ -26,7 +27,6 @@ from clickhouse_byoc.operations.cluster import BACKUP, WAREHOUSE
 from clickhouse_byoc.operations.existing_objects import existing_object
 from clickhouse_byoc.operations.plain_text import control_character_problem
 from clickhouse_byoc.operations.services.copy_progress import COPIED_SEPARATOR
-from clickhouse_byoc.operations.services.users import SYSTEM_DATABASES
 from clickhouse_byoc.operations.waiting import Progress, no_progress, wait_until
 from clickhouse_byoc.sql.definition import plain_items
 from clickhouse_byoc.sql.statement import unquote_text

@@ -36,7 +36,10 @@ def find_drift(
 ) -> list[Drift]:
     """Compares the recorded state with the cloud. Changes nothing and records nothing."""
     changed = preview_refresh(deployment, options, listener).progress.changed
-    changed += find_key_drift(deployment)
+    return with_authors(deployment, changed + find_key_drift(deployment))
+
+
+def with_authors(deployment: Deployment, changed: Sequence[Changed]) -> list[Drift]:
     if not changed:
         return []
     recorded = {each["urn"]: each for each in deployment.state().get("resources") or ()}
@@ -45,7 +48,7 @@ def find_drift(
 
 
 def find_key_drift(deployment: Deployment) -> list[Changed]:
-    """Returns the stack's warehouses and services in which a declared key has another value."""
+    """Returns the stack's objects in which a declared key has another value."""
     resources = deployment.state().get("resources") or ()
     urns = {
         (each["type"].rpartition(":")[2], each["id"].rpartition("/")[2]): each["urn"]
@@ -54,8 +57,8 @@ def find_key_drift(deployment: Deployment) -> list[Changed]:
     }
     found = []
     for live in find_objects(deployment.cluster(), NAMESPACE, urns) if urns else ():
-        urn = urns[live["kind"], live["metadata"]["name"]]
-        if keys := tuple(each.as_drift() for each in record.find_drift(live)):
+        urn, drift = urns[live["kind"], live["metadata"]["name"]], record.find_drift(live)
+        if keys := (*(each.as_drift() for each in drift), *record.describe_unapplied(live)):
             found.append(Changed(resource=resource_of(urn), change=Change.UPDATE, properties=keys))
     return found
 

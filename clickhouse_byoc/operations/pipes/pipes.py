@@ -9,6 +9,7 @@ from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from datetime import timedelta
 
+from clickhouse_byoc.contract.declared.record import recorded_values
 from clickhouse_byoc.contract.documents import Document, ReadOnlyDocument
 from clickhouse_byoc.contract.names import NAMESPACE, PIPE_LABEL
 from clickhouse_byoc.contract.pipes.model import SECRET_PREFIX, Pipe
@@ -163,7 +164,8 @@ class Pipes:
         self.cluster.dry_run().patch(PIPE, name, self.namespace, change)
         self.store(current, secret, merged)
         changed = self.cluster.patch(PIPE, name, self.namespace, change)
-        self.delete_own_secret(before)
+        if before.credentials_secret != (recorded_values(current) or {}).get("credentialsSecret"):
+            self.delete_own_secret(before)
         return changed
 
     def stop(self, name: str) -> Document:

@@ -8,7 +8,13 @@ from collections.abc import Mapping
 from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.contract.outline import outline_from
 from clickhouse_byoc.contract.pipes.model import Pipe
-from clickhouse_byoc.contract.pipes.sources import BucketSource, Credential, Source, SourceKind
+from clickhouse_byoc.contract.pipes.sources import (
+    BucketSource,
+    Credential,
+    Source,
+    SourceKind,
+    has_credentials_in_url,
+)
 from clickhouse_byoc.errors import InvalidRequestError
 from clickhouse_byoc.operations.clouds import cloud_named
 from clickhouse_byoc.operations.cluster import Cluster
@@ -16,21 +22,17 @@ from clickhouse_byoc.operations.destinations import check_sources
 from clickhouse_byoc.operations.facts import find_facts
 from clickhouse_byoc.warehouses.pipes.sql_fields import invalid_fields
 
-CREDENTIALS_IN_URL = re.compile(r"(?i)://[^/]*@|[?&]((X-(Amz|Goog)-)?Signature|sig)=")
 CONNECTION_STRING = re.compile(r"\s*(https?://\S+[?&]sig=|(?!http)\w+=)")
 
 
 def check_urls(spec: ReadOnlyDocument) -> None:
     """Rejects URLs with credentials early, because the API server's refusal would quote them."""
-    source = spec.get("source") or {}
-    registry = (source.get("kafka") or {}).get("schemaRegistry") or {}
-    for url in ((source.get("bucket") or {}).get("url"), registry.get("url")):
-        if CREDENTIALS_IN_URL.search(url or ""):
-            raise InvalidRequestError(
-                "The URL is signed, or contains a user name or password, which every reader of"
-                " the pipe would see.",
-                "Pass the credentials separately.",
-            )
+    if has_credentials_in_url(spec.get("source") or {}):
+        raise InvalidRequestError(
+            "The URL is signed, or contains a user name or password, which every reader of"
+            " the pipe would see.",
+            "Pass the credentials separately.",
+        )
 
 
 def check_new(pipe: Pipe, service: ReadOnlyDocument) -> None:

@@ -2,56 +2,39 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+import base64
+from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import dataclass
-from typing import Any
 
 import httpx
 
-from clickhouse_byoc.contract.credentials import DEFAULT_USER
-from clickhouse_byoc.contract.mysql import MYSQL_USER_PREFIX
-from clickhouse_byoc.contract.pipes.model import LOCAL_DATABASE
+from clickhouse_byoc.contract.credentials import password_in
+from clickhouse_byoc.contract.model import Warehouse
+from clickhouse_byoc.contract.objects import requested_warehouse
+from clickhouse_byoc.contract.users import (
+    MAX_NAME_LENGTH,
+    PASSWORD_KEY,
+    SYSTEM_DATABASES,
+    UserAccess,
+    generated_secret,
+    name_problem,
+)
+from clickhouse_byoc.contract.warehouse_status import warehouse_status_of
 from clickhouse_byoc.errors import (
     AlreadyExistsError,
     InvalidRequestError,
     NotFoundError,
     OperationError,
 )
-from clickhouse_byoc.operations.cluster import Cluster
+from clickhouse_byoc.operations.cluster import SECRET, WAREHOUSE, Cluster
 from clickhouse_byoc.operations.existing_objects import suggest_names
 from clickhouse_byoc.operations.plain_text import control_character_problem
 from clickhouse_byoc.operations.services.view import ServiceView
 from clickhouse_byoc.operations.sql.operator import OperatorSession, as_operator, require_awake
 from clickhouse_byoc.warehouses.server import user_statements as statements
-from clickhouse_byoc.warehouses.server.credentials import random_password
-from clickhouse_byoc.warehouses.server.user_statements import UserAccess
-
-Row = Mapping[str, Any]
-OWN_PREFIXES = ("_", "byoc_", "access-", "sql_console_", MYSQL_USER_PREFIX)
-"""Name prefixes of the product's own users, which are neither listed nor changed."""
-MAX_NAME_LENGTH = 100
-CUSTOM = "custom"
-GROUPS = {"CREATE", "DROP"}
-"""`system.grants` lists a whole group in place of its members."""
-FOR_MYSQL = "double_sha1_password"
-PASSWORD_METHODS = ("no_password", "plaintext_password", "sha256_password", "bcrypt_password")
-SYSTEM_DATABASES = ("system", "information_schema", "INFORMATION_SCHEMA", LOCAL_DATABASE)
-
-
-@dataclass(frozen=True, kw_only=True)
-class DatabaseUser:
-    name: str
-    id: str
-    access: str
-    """One of UserAccess, or `custom`."""
-    databases: tuple[str, ...]
-    """The databases on which the user has grants; empty means all."""
-    roles: tuple[str, ...]
-    is_built_in: bool
-    """Defined in a file of the servers, so that SQL cannot change it."""
-    methods: tuple[str, ...]
-    """The authentication methods."""
+from clickhouse_byoc.warehouses.server.declared_users import password_manifest
+from clickhouse_byoc.warehouses.server.user_listing import DatabaseUser, read_users
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -62,17 +45,17 @@ class Users:
     def all(self) -> list[DatabaseUser]:
         require_awake(self.view, "its users")
         with as_operator(self.cluster, self.view) as session:
-            return read_users(session)
+            return read_users(session.rows)
 
     def create(
         self, name: str, access: UserAccess, databases: Sequence[str] = ()
     ) -> tuple[DatabaseUser, str]:
         """Returns the user and its password, which is stored nowhere."""
         check_name(name)
-        password = new_password()
+        password = statements.new_password()
         with as_operator(self.cluster, self.view) as session:
             check_databases(databases, [row["name"] for row in session.rows(statements.DATABASES)])
-            if any(each.name == name for each in read_users(session)):
+            if any(each.name == name for each in read_users(session.rows)):
                 raise AlreadyExistsError(f"name: The user {name!r} already exists.")
             session.run(statements.create_user(name, password))
             try:
@@ -86,16 +69,16 @@ class Users:
 
     def rotate_password(self, name: str) -> tuple[DatabaseUser, str]:
         """The old password stops working at once."""
-        password = new_password()
+        password = statements.new_password()
         with as_operator(self.cluster, self.view) as session:
             user = self.changeable(session, name)
-            if others := set(user.methods) - {*PASSWORD_METHODS, FOR_MYSQL}:
+            if others := user.other_methods:
                 raise OperationError(
-                    f"{user.name} also logs in with {', '.join(sorted(others))}, which would end.",
+                    f"{user.name} also logs in with {others}, which would end.",
                     "Change it with ALTER USER.",
                 )
-            for_mysql = FOR_MYSQL in user.methods
-            session.run(statements.set_password(user.name, password, for_mysql=for_mysql))
+            self.store_password(user.name, password)
+            session.run(statements.set_password(user.name, password, for_mysql=user.is_for_mysql))
         return user, password
 
     def drop(self, name: str) -> DatabaseUser:
@@ -103,6 +86,38 @@ class Users:
             user = self.changeable(session, name)
             session.run(statements.drop_user(user.name))
         return user
+
+    def stored_password(self, name: str) -> str:
+        """Returns the password of a declared user from its Secret. It wakes no service."""
+        warehouse, secret = self.find_secret(name)
+        found = self.cluster.find(SECRET, secret, warehouse.namespace) if secret else None
+        if not (text := ((found or {}).get("data") or {}).get(PASSWORD_KEY)):
+            raise NotFoundError(
+                f"No Secret has the password of {name!r}.",
+                "Only a declared user has one, once it is applied: docs/users.md#users-as-code.",
+            )
+        return password_in({PASSWORD_KEY: base64.b64decode(text).decode()}, PASSWORD_KEY)
+
+    def store_password(self, name: str, password: str) -> None:
+        """Keeps the generated Secret of a declared user current."""
+        warehouse, secret = self.find_secret(name)
+        if not secret:
+            return
+        if secret != generated_secret(warehouse.name, name):
+            raise OperationError(
+                f"The password of {name} follows the Secret {secret}.", "Change it there."
+            )
+        manifest = password_manifest(warehouse, name, password)
+        if self.cluster.find(SECRET, secret, warehouse.namespace):
+            self.cluster.patch(SECRET, secret, warehouse.namespace, {"data": manifest["data"]})
+        else:
+            self.cluster.create(SECRET, manifest)
+
+    def find_secret(self, name: str) -> tuple[Warehouse, str]:
+        """Returns the warehouse, and the name of the user's Secret if it has one."""
+        document = self.cluster.get(WAREHOUSE, self.view.warehouse, self.view.namespace)
+        secrets = {each.name: each.secret for each in warehouse_status_of(document).users}
+        return requested_warehouse(document), secrets.get(name, "")
 
     def changeable(self, session: OperatorSession, name: str) -> DatabaseUser:
         user = find_user(session, name)
@@ -112,20 +127,8 @@ class Users:
         return user
 
 
-def new_password() -> str:
-    """Some tools take a leading hyphen for an option."""
-    return random_password().replace("-", "x")
-
-
 def check_name(name: str) -> None:
-    problem = control_character_problem(name)
-    if not 0 < len(name) <= MAX_NAME_LENGTH or name != name.strip():
-        problem = f"must have 1 to {MAX_NAME_LENGTH} characters, and no space at either end"
-    elif name.startswith(OWN_PREFIXES):
-        problem = f"must not start with {', '.join(OWN_PREFIXES)}, as the product's own users do"
-    elif ":" in name:
-        problem = "must not contain a colon, with which HTTP clients end the name"
-    if problem:
+    if problem := name_problem(name) or control_character_problem(name):
         raise InvalidRequestError(f"name: {name[:MAX_NAME_LENGTH]!r} {problem}.")
 
 
@@ -140,66 +143,9 @@ def check_databases(wanted: Sequence[str], existing: Sequence[str]) -> None:
 
 def find_user(session: OperatorSession, name: str) -> DatabaseUser:
     """Finds the user by name or by id."""
-    users = read_users(session)
+    users = read_users(session.rows)
     found = {each.id: each for each in users} | {each.name: each for each in users}
     if name not in found:
         remedy = suggest_names(name, [each.name for each in users])
         raise NotFoundError(f"There is no database user {name!r}.", remedy)
     return found[name]
-
-
-def read_users(session: OperatorSession) -> list[DatabaseUser]:
-    grants: dict[str, list[Row]] = {}
-    roles: dict[str, list[str]] = {}
-    for row in session.rows(statements.GRANTS):
-        grants.setdefault(row["user"], []).append(row)
-    for row in session.rows(statements.ROLES):
-        roles.setdefault(row["user"], []).append(row["role"])
-    return [
-        describe_user(row, grants.get(row["name"], ()), roles.get(row["name"], ()))
-        for row in session.rows(statements.USERS)
-        if not row["name"].startswith(OWN_PREFIXES)
-    ]
-
-
-def describe_user(user: Row, grants: Sequence[Row], roles: Sequence[str]) -> DatabaseUser:
-    own = [
-        each
-        for each in grants
-        if each["database"] not in SYSTEM_DATABASES
-        and each["privilege"] != "CREATE TEMPORARY TABLE"
-    ]
-    places = {each["database"] for each in own if not each["is_revoked"]}
-    is_default = user["name"] == DEFAULT_USER
-    return DatabaseUser(
-        name=user["name"],
-        id=user["id"],
-        access=UserAccess.ADMIN if is_default else CUSTOM if roles else access_of(own),
-        databases=() if None in places else tuple(sorted(places)),
-        roles=tuple(roles),
-        is_built_in=is_default,
-        methods=tuple(user["methods"]),
-    )
-
-
-def access_of(grants: Sequence[Row]) -> str:
-    """The level that describes the grants on each of their databases, or else `custom`."""
-    levels = set()
-    of_level = {level: set(text.split(", ")) for level, text in statements.PRIVILEGES.items()}
-    for place in {each["database"] for each in grants}:
-        here = [each for each in grants if each["database"] == place]
-        names = {each["privilege"] for each in here}
-        passed_on = {each["privilege"] for each in here if each["grant_option"]}
-        if any(each["table"] or each["is_revoked"] for each in here):
-            levels.add(CUSTOM)
-        elif "ALL" in passed_on or {"SELECT", "INSERT", "TRUNCATE", "BACKUP"} <= passed_on:
-            levels.add(UserAccess.ADMIN)
-        elif "SELECT" in names and names <= of_level[UserAccess.READ_ONLY]:
-            levels.add(UserAccess.READ_ONLY)
-        elif {"SELECT", "INSERT"} <= names and names <= of_level[UserAccess.READ_WRITE]:
-            levels.add(UserAccess.READ_WRITE)
-        elif {"SELECT", "INSERT"} <= names and names - GROUPS <= of_level[UserAccess.SCHEMA]:
-            levels.add(UserAccess.SCHEMA)
-        else:
-            levels.add(CUSTOM)
-    return str(levels.pop()) if len(levels) == 1 else CUSTOM

@@ -3,18 +3,11 @@
 import hashlib
 import secrets
 from collections.abc import Sequence
-from enum import StrEnum
 
 from clickhouse_byoc.contract.pipes.model import LOCAL_DATABASE
+from clickhouse_byoc.contract.users import UserAccess, digest
+from clickhouse_byoc.warehouses.server.credentials import random_password
 from clickhouse_byoc.warehouses.server.statements import identifier, literal
-
-
-class UserAccess(StrEnum):
-    READ_ONLY = "read-only"
-    READ_WRITE = "read-write"
-    SCHEMA = "schema"
-    ADMIN = "admin"
-
 
 READING = "SELECT, SHOW, dictGet"
 WRITING = (
@@ -32,7 +25,8 @@ PRIVILEGES = {
     UserAccess.READ_WRITE: f"{READING}, {WRITING}",
     UserAccess.SCHEMA: f"{READING}, {DEFINING}",
 }
-OWN_ROWS_ONLY = "allow_nondeterministic_mutations = 0 CONST"
+FREE_MUTATIONS = "allow_nondeterministic_mutations"
+OWN_ROWS_ONLY = f"{FREE_MUTATIONS} = 0 CONST"
 """The server runs a mutation with its own rights, and so would read any dictionary for the user."""
 SYSTEM_TABLES = (
     *("parts", "parts_columns", "detached_parts", "mutations", "merges", "replicas"),
@@ -55,6 +49,12 @@ SELECT user_name AS user, granted_role_name AS role FROM system.role_grants
 WHERE user_name IS NOT NULL ORDER BY role FORMAT JSONEachRow
 """
 DATABASES = "SELECT name FROM system.databases ORDER BY name FORMAT JSONEachRow"
+RELOAD_USERS = "SYSTEM RELOAD USERS"
+
+
+def new_password() -> str:
+    """Some tools take a leading hyphen for an option."""
+    return random_password().replace("-", "x")
 
 
 def create_user(name: str, password: str) -> str:
@@ -68,11 +68,11 @@ def set_password(name: str, password: str, *, for_mysql: bool) -> str:
 def identified_by(password: str, *, for_mysql: bool) -> str:
     """Only a hash reaches the server. The MySQL protocol needs its own kind of hash."""
     if for_mysql:
-        digest = hashlib.sha1(hashlib.sha1(password.encode()).digest()).hexdigest()  # noqa: S324
-        return f"IDENTIFIED WITH double_sha1_hash BY {literal(digest)}"
+        hashed = hashlib.sha1(hashlib.sha1(password.encode()).digest()).hexdigest()  # noqa: S324
+        return f"IDENTIFIED WITH double_sha1_hash BY {literal(hashed)}"
     salt = secrets.token_hex(32)
-    digest = hashlib.sha256((password + salt).encode()).hexdigest()
-    return f"IDENTIFIED WITH sha256_hash BY {literal(digest)} SALT {literal(salt)}"
+    hashed = hashlib.sha256((password + salt).encode()).hexdigest()
+    return f"IDENTIFIED WITH sha256_hash BY {literal(hashed)} SALT {literal(salt)}"
 
 
 def grant_access(name: str, access: UserAccess, databases: Sequence[str]) -> list[str]:
@@ -96,3 +96,36 @@ def grant_access(name: str, access: UserAccess, databases: Sequence[str]) -> lis
 
 def drop_user(name: str) -> str:
     return f"DROP USER {identifier(name)}"
+
+
+def draft_name(name: str) -> str:
+    return f"byoc_draft_{digest(name)}"
+
+
+def drop_draft(name: str) -> str:
+    return f"DROP USER IF EXISTS {identifier(draft_name(name))}"
+
+
+def user_id(name: str) -> str:
+    return f"SELECT toString(id) AS id FROM system.users WHERE name = {literal(name)}"  # noqa: S608 - quoted
+
+
+def rename_user(name: str, new: str) -> str:
+    return f"ALTER USER {identifier(name)} RENAME TO {identifier(new)}"
+
+
+def change_access(
+    name: str, draft_password: str, access: UserAccess, databases: Sequence[str]
+) -> tuple[list[str], str, list[str]]:
+    """Returns the statements that prepare a draft, the one with which the draft replaces the user's
+    grants by its own, and those that follow."""
+    user, draft, option = identifier(name), draft_name(name), " WITH GRANT OPTION"
+    before, after = [drop_draft(name), create_user(draft, draft_password)], [drop_draft(name)]
+    for each in grant_access(draft, access, databases):
+        before.append(each.removesuffix(option) + option if each.startswith("GRANT") else each)
+    if databases and access is UserAccess.READ_WRITE:
+        before.append(f"ALTER USER {user} MODIFY SETTINGS {OWN_ROWS_ONLY}")
+    else:
+        after.append(f"ALTER USER {user} DROP SETTINGS {FREE_MUTATIONS}")
+    passed_on = option if access is UserAccess.ADMIN else ""
+    return before, f"GRANT CURRENT GRANTS ON *.* TO {user}{passed_on} WITH REPLACE OPTION", after

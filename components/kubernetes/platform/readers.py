@@ -45,7 +45,7 @@ READER_RIGHTS = (
     *drift_rights("networking.k8s.io", "networkpolicies"),
     *drift_rights("policy", "poddisruptionbudgets"),
     *drift_rights(RBAC, "roles", "rolebindings"),
-    *drift_rights(API_GROUP, "services", "warehouses"),
+    *drift_rights(API_GROUP, "services", "warehouses", "pipes"),
     *drift_rights("", "namespaces", namespaced=False),
     *drift_rights(
         "admissionregistration.k8s.io",

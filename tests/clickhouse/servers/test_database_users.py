@@ -10,11 +10,11 @@ import httpx
 import pytest
 
 from clickhouse_byoc.contract.credentials import OPERATOR_USER
+from clickhouse_byoc.contract.users import UserAccess
 from clickhouse_byoc.errors import AlreadyExistsError, InvalidRequestError, OperationError
 from clickhouse_byoc.operations.services import users as operations
 from clickhouse_byoc.operations.sql.operator import OperatorSession
 from clickhouse_byoc.operations.sql.target import Target
-from clickhouse_byoc.warehouses.server.user_statements import UserAccess
 from tests.clickhouse.processes import OPERATOR_PASSWORD, QueryError
 from tests.clickhouse.product_warehouse import product_warehouse
 from tests.warehouses.samples import LAKE, MAIN
@@ -74,7 +74,9 @@ def users(server, monkeypatch):
             yield OperatorSession(client=client, target=target)
 
     monkeypatch.setattr(operations, "as_operator", on_server)
-    found = operations.Users(cluster=None, view=SimpleNamespace(ready_replicas=1, warehouse="w"))
+    view = SimpleNamespace(ready_replicas=1, warehouse="w", namespace="clickhouse")
+    fake_cluster = SimpleNamespace(get=lambda *_: {"metadata": {"name": "w"}, "spec": {}})
+    found = operations.Users(cluster=fake_cluster, view=view)
     before = {each.name for each in found.all()}
     yield found
     for name in {each.name for each in found.all()} - before:

@@ -13,7 +13,8 @@ from clickhouse_byoc.operations.services.query_runs import (
     Running,
     RunningQuery,
 )
-from clickhouse_byoc.operations.services.users import DatabaseUser, Users
+from clickhouse_byoc.operations.services.users import Users
+from clickhouse_byoc.warehouses.server.user_listing import DatabaseUser
 
 TEXT = "SELECT country, count() FROM visits WHERE day >= '2026-05-01' AND page = '<b>' GROUP BY 1"
 PASSWORD = "shown-only-once"

@@ -8,6 +8,7 @@ from uuid import UUID
 from fastapi import APIRouter, Depends, Response
 from pydantic import Field
 
+from clickhouse_byoc.contract.users import UserAccess
 from clickhouse_byoc.operations.services.users import Users
 from clickhouse_byoc.operations.services.view import service_view
 from clickhouse_byoc.server.api.access import ServiceAccess, on_service
@@ -17,7 +18,6 @@ from clickhouse_byoc.server.api.describing import describe
 from clickhouse_byoc.server.api.responses import success
 from clickhouse_byoc.server.api.services.lifecycle import SERVICE
 from clickhouse_byoc.server.identity.permissions import Permission
-from clickhouse_byoc.warehouses.server.user_statements import UserAccess
 
 USERS = SERVICE + "/databaseUsers"
 
