@@ -48,6 +48,9 @@ class Normalizer:
         """Keys without a value count as not set."""
         fields = {field.alias or name: field for name, field in model.model_fields.items()}
         outer, self.keeps_text = self.keeps_text, self.keeps_text or model.keeps_text
+        for key in fields if self.keeps_text else ():
+            if self.typed.values.get((*path, key)) == "Null":  # the name of a table engine
+                self.lose((*path, key), "Null", *cause("Null", "no value"))
         found = {
             key: self.field(item, fields[key].annotation, (*path, key)) if key in fields else item
             for key, item in value.items()

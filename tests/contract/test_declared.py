@@ -1,20 +1,32 @@
-"""What an edit of the code does to the spec of a warehouse or a service."""
+"""What an edit of the code does to the spec of a warehouse, a service or a pipe."""
+
+import inspect
+import re
 
 import pytest
 import yaml
 
-from clickhouse_byoc.contract.declared.keys import KEYS, WITHOUT_KEY, values_in
+from clickhouse_byoc.cli import users as user_commands
+from clickhouse_byoc.contract.declared.keys import FIXED_IN_PIPES, KEYS, WITHOUT_KEY, values_in
 from clickhouse_byoc.contract.declared.record import (
     changed_keys,
     find_drift,
     find_fixed_edits,
     follow_code,
+    reapply,
     values_of,
 )
 from clickhouse_byoc.contract.declared.specs import SCHEMAS
-from clickhouse_byoc.infra.config.declared import service_values, warehouse_values
+from clickhouse_byoc.contract.schemas.parts import OBJECT_PATTERN
+from clickhouse_byoc.contract.users import generated_secret
+from clickhouse_byoc.infra.config.declared import pipe_values, service_values, warehouse_values
+from clickhouse_byoc.infra.config.pipes import PipeConfig
+from clickhouse_byoc.infra.config.section import Section
+from clickhouse_byoc.infra.config.spelling import meant_kind
+from clickhouse_byoc.infra.config.users import UserConfig
 from clickhouse_byoc.infra.config.warehouses import ServiceConfig, WarehouseConfig
 from clickhouse_byoc.operations.declared import export_section
+from clickhouse_byoc.warehouses.server.user_listing import DatabaseUser
 from tests.contract.declared_objects import PRIMARY, created
 
 SERVER = {"settings": {"a.b": 1}, "mergeTree": {"c": True}, "macros": {"d": "e"}}
@@ -42,7 +54,20 @@ SERVICE = {
 }
 RANGED = {"name": "primary", "role": "primary"}
 RANGED["scaling"] = {"mode": "apply", "horizontal": {"minReplicas": 4, "maxReplicas": 6}}
+TABLE = {"table": "orders", "columns": [{"name": "id", "type": "UInt64"}]}
+FILES = {"name": "files", "source": {"bucket": {"url": "s3://a/*", "format": "CSV"}}}
+FILES |= {"destination": TABLE, "formatOptions": {"format_csv_delimiter": ";"}}
+TOPIC = {"name": "topic", "source": {"kafka": {"brokers": ["a:9092"], "topics": ["a"]}}}
+TOPIC |= {"destination": TABLE, "desired": "Stopped", "settings": {"kafka_read_committed": False}}
+MAPPING = {"sourceSchemaName": "public", "sourceTable": "a", "targetTable": "b"}
+POSTGRES = {"host": "db", "database": "shop", "disableTls": True, "tableMappings": [MAPPING]}
+COPY = {"name": "copy", "credentialsSecret": "pipe-db", "source": {"postgres": POSTGRES}}
+USERS = [
+    {"name": "a.b@c", "access": "schema", "databases": ["x", "y"], "passwordSecret": "own"},
+    {"name": "reports", "access": "read-only", "adopt": True},
+]
 WAREHOUSE = {
+    "users": USERS,
     "name": "main",
     "displayName": "M",
     "version": "26.3",
@@ -71,7 +96,8 @@ WAREHOUSE = {
 def objects_of(section):
     config = WarehouseConfig.model_validate(section)
     services = (created("Service", service_values(e, config), e.name) for e in config.services)
-    return [created("Warehouse", warehouse_values(config), config.name), *services]
+    pipes = (created("Pipe", pipe_values(p, e), p.name) for e in config.services for p in e.pipes)
+    return [created("Warehouse", warehouse_values(config), config.name), *services, *pipes]
 
 
 def fields_without_key(schema, covered, path=""):
@@ -96,10 +122,107 @@ def test_each_field_has_a_key_or_a_reason(kind):
 )
 def test_the_configuration_has_exactly_these_keys(kind, model, sections):
     names = {key.name for key in KEYS[kind]} - {"warehouse"}
-    roots = {field.alias for field in model.model_fields.values()} - {"name", "services"}
+    roots = {field.alias for field in model.model_fields.values()} - {"name", "services", "pipes"}
     assert roots == {name.partition(".")[0] for name in names}
-    used = [name for each in sections for name in values_in(kind, each)]
+    used = [name for each in sections for name in values_in(kind, each | {"users": {"a": {}}})]
     assert {name for name in names if not any(each.startswith(name) for each in used)} == set()
+
+
+def keys_of(model, prefix=""):
+    for field in model.model_fields.values():
+        section = meant_kind(field.annotation)
+        if isinstance(section, type) and issubclass(section, Section):
+            yield from keys_of(section, f"{prefix}{field.alias}.")
+        else:
+            yield prefix + field.alias
+
+
+def test_the_configuration_has_each_key_of_a_pipe():
+    assert {*keys_of(PipeConfig), "service"} == {"name", *(key.name for key in KEYS["Pipe"])}
+
+
+def test_the_configuration_has_each_field_and_option_of_a_user():
+    fields = SCHEMAS["Warehouse"]["properties"]["users"]["additionalProperties"]["properties"]
+    assert set(keys_of(UserConfig)) == {"name", *fields}
+    commands = (each.callback for each in user_commands.app.registered_commands)
+    options = {name for each in commands for name in inspect.signature(each).parameters}
+    choose_place_or_output = {"service", "stack", "namespace", "as_json", "yes"}
+    assert options - choose_place_or_output <= UserConfig.model_fields.keys()
+
+
+def fixed_by_rules(schema, prefix=""):
+    for rule in schema.get("x-kubernetes-validations", ()):
+        if found := re.fullmatch(r"(\w+) is fixed at creation", rule["message"]):
+            yield prefix + found[1]
+    for name, field in schema.get("properties", {}).items():
+        yield from fixed_by_rules(field, f"{prefix}{name}.")
+
+
+def test_the_fixed_keys_of_a_pipe_are_those_of_the_api_server():
+    assert set(fixed_by_rules(SCHEMAS["Pipe"])) == set(FIXED_IN_PIPES)
+
+
+def with_pipes(*pipes):
+    return {"name": "main", "services": [{"name": "a", "role": "primary", "pipes": list(pipes)}]}
+
+
+def pipe_keys(pipe):
+    [service] = WarehouseConfig.model_validate(with_pipes(pipe)).services
+    return pipe_values(service.pipes[0], service)
+
+
+def test_pipes_and_users_are_exported_as_they_were_declared():
+    section = with_pipes(FILES, TOPIC, COPY) | {"users": USERS}
+    objects = objects_of(section)
+    assert not any(map(find_drift, objects))
+    assert export_section(objects) == section
+
+
+def test_an_export_adopts_the_other_users_that_have_a_level():
+    rest = {"id": "", "roles": (), "is_built_in": False, "methods": (), "databases": ("x",)}
+    levels = {"app": "read-write", "reports": "admin", "odd": "custom", "default": "admin"}
+    users = [DatabaseUser(name=name, access=level, **rest) for name, level in levels.items()]
+    section = export_section(objects_of(with_pipes() | {"users": USERS[1:]}), users)
+    adopted = {"name": "app", "access": "read-write", "databases": ["x"], "adopt": True}
+    assert section["users"] == [adopted, USERS[1]]
+
+
+@pytest.mark.parametrize(
+    ("pipe", "edit", "refused"),
+    [
+        (TOPIC, {"destination": TABLE | {"columns": [{"name": "b", "type": "Date"}]}}, []),
+        (FILES, {"destination": TABLE | {"columns": [{"name": "b", "type": "Date"}]}}, ["columns"]),
+        (TOPIC, {"destination": TABLE | {"table": "other"}}, ["table"]),
+        (
+            TOPIC,
+            {"source": FILES["source"]},
+            ["topics", "format", "offset", "url", "format", "isContinuous"],
+        ),
+    ],
+)
+def test_edits_that_a_pipe_cannot_follow_are_found(pipe, edit, refused):
+    found = find_fixed_edits(created("Pipe", pipe_keys(pipe)), pipe_keys(pipe | edit))
+    assert [each.key.rpartition(".")[2] for each in found] == refused
+
+
+def test_no_earlier_token_comes_back_to_load_the_tables_again():
+    declared = pipe_keys(COPY | {"source": {"postgres": POSTGRES | {"resyncToken": "1"}}})
+    pipe = created("Pipe", declared, source={"postgres": {"resyncToken": "by a command"}})
+    assert reapply(pipe)["spec"] == follow_code(pipe, pipe_keys(COPY))["spec"] == pipe["spec"]
+    edited = follow_code(pipe, declared | {"source.postgres.resyncToken": "2"})
+    assert values_of(edited)["source.postgres.resyncToken"] == "2"
+
+
+def test_without_a_record_only_new_users_are_applied():
+    old = created("Warehouse", {"users.a": {"access": "admin"}}) | {"metadata": {"name": "one"}}
+    declared = {"channel": "slow"} | {f"users.{name}": {"access": "schema"} for name in "ab"}
+    assert [each.key for each in changed_keys(old, follow_code(old, declared))] == ["users.b"]
+
+
+def test_each_user_has_a_secret_of_its_own():
+    names = {generated_secret("main", each) for each in ("a-b", "a_b", "a.b", "A-b", "ü", "ö")}
+    assert len(names) == 6
+    assert all(re.match(OBJECT_PATTERN, each) for each in names)
 
 
 def test_a_new_object_has_no_drift_and_its_export_creates_the_same():

@@ -1,4 +1,4 @@
-"""Code governs warehouses and services, with the genuine provider and its stand-in."""
+"""Code governs warehouses, services and pipes, with the genuine provider and its stand-in."""
 
 import json
 import os
@@ -12,7 +12,7 @@ import yaml
 from clickhouse_byoc.contract.declared.record import DECLARED, find_drift, values_of
 from clickhouse_byoc.errors import OperationError
 from clickhouse_byoc.operations import declared
-from clickhouse_byoc.operations.cluster import SERVICE, WAREHOUSE
+from clickhouse_byoc.operations.cluster import PIPE, SECRET, SERVICE, WAREHOUSE
 from clickhouse_byoc.operations.kubeconfig import cluster_from_text
 from clickhouse_byoc.operations.services.changes import object_document
 from tests.pipeline.provider_project import HEAD, project
@@ -25,13 +25,14 @@ PROGRAM = """
     from clickhouse_byoc.components.kubernetes.names import Namespace
     from clickhouse_byoc.components.kubernetes.platform import custom_resources, foundation
     from clickhouse_byoc.components.kubernetes.workload import Children
-    from clickhouse_byoc.contract.crds import SERVICE, WAREHOUSE
+    from clickhouse_byoc.contract.crds import PIPE, SERVICE, WAREHOUSE
     from clickhouse_byoc.infra import warehouses
     from clickhouse_byoc.infra.config.warehouses import WarehouseConfig
     from tests.components.kubernetes.baseline import DEPLOYMENT
 
-    def create_as_released(name, kind, metadata, spec, _, opts):
-        opts = opts.merge(pulumi.ResourceOptions(ignore_changes=["spec"]))
+    def create_as_released(name, kind, metadata, spec, _, opts, with_outputs=None):
+        if kind != "Pipe":
+            opts = opts.merge(pulumi.ResourceOptions(ignore_changes=["spec"]))
         return warehouses.create_object(name, kind, metadata, spec, opts)
 
     if os.environ.get("RELEASED"):
@@ -39,10 +40,19 @@ PROGRAM = """
     children = Children(prefix="platform", parent=parent)
     needed = [
         foundation.create_namespace(children, DEPLOYMENT, Namespace.CLICKHOUSE),
-        *custom_resources.create_custom_resources(children, DEPLOYMENT, (WAREHOUSE, SERVICE)),
+        *custom_resources.create_custom_resources(children, DEPLOYMENT, (WAREHOUSE, SERVICE, PIPE)),
     ]
     code = map(WarehouseConfig.model_validate, json.loads(os.environ["CODE"]))
     warehouses.create_warehouses(tuple(code), needed, pulumi.ResourceOptions(provider=kube))
+    if password := os.environ.get("PIPE_PASSWORD"):  # as the library's Pipe does
+        from clickhouse_byoc.infra.library.pipes import create_secret
+
+        opts = pulumi.ResourceOptions(provider=kube, depends_on=needed)
+        spec = json.loads(os.environ["PIPE"]) | {"service": "primary"}
+        spec["credentialsSecret"] = create_secret("topic", "topic", {"password": password}, opts)
+        if hidden := os.environ.get("HIDDEN"):
+            spec["displayName"] = pulumi.Output.secret(hidden)
+        warehouses.create_pipe("topic", "topic", spec, opts)
 """
 
 
@@ -164,6 +174,71 @@ def test_an_exported_warehouse_is_adopted_without_a_change(project, cluster):
     project.env["CODE"] = json.dumps([section])
     project.up().check()
     assert cluster.get(SERVICE, "primary", NAMESPACE)["spec"] == before[1]["spec"] | {"replicas": 5}
+
+
+KAFKA = {"brokers": ["a:9092"], "topics": ["orders"]}
+TABLE = {"table": "orders", "columns": [{"name": "id", "type": "UInt64"}]}
+TOPIC = {"source": {"kafka": KAFKA}, "destination": TABLE, "desired": "Running"}
+
+
+def pipe_spec(cluster, name="topic"):
+    return cluster.get(PIPE, name, NAMESPACE)["spec"]
+
+
+def test_pipes_and_users_follow_edits_and_a_pause_stays(project, cluster):
+    pipe, users = {"name": "topic", **TOPIC}, [{"name": "a.b"}, {"name": "old"}]
+    declare(project, {"users": users}, pipes=[pipe])
+    project.up().check()
+    cluster.patch(PIPE, "topic", NAMESPACE, {"spec": {"desired": "Stopped"}})
+
+    pipe["source"] = {"kafka": KAFKA | {"brokers": ["b:9092"]}}
+    declare(project, {"users": [{"name": "a.b", "databases": ["shop"]}]}, pipes=[pipe])
+    said = project.up("--refresh").check()
+    assert 'pipe topic: source.kafka.brokers: ["a:9092"] -> ["b:9092"]' in said
+    assert 'warehouse main: users.old: {"access": "read-only"} -> not set' in said
+    spec = pipe_spec(cluster)
+    assert (spec["desired"], spec["source"]["kafka"]["brokers"]) == ("Stopped", ["b:9092"])
+    stored = cluster.get(WAREHOUSE, "main", NAMESPACE)["spec"]["users"]
+    assert stored == {"a.b": {"access": "read-only", "databases": ["shop"]}}
+    assert reapply(cluster) == ['desired: "Stopped" -> "Running"']
+
+    declare(project, pipes=[pipe | {"destination": TABLE | {"table": "other"}}])
+    project.preview().failed("destination.table", "fixed at creation")
+
+
+def test_an_exported_pipe_is_adopted_without_a_change(project, cluster):
+    declare(project)
+    project.up().check()
+    postgres = {"host": "db", "database": "shop", "disableTls": True, "resyncToken": "x"}
+    postgres["tableMappings"] = [{"sourceTable": "a", "targetTable": "a"}]
+    spec = {"service": "primary", "source": {"postgres": postgres}, "apiFields": {"a": 1}}
+    before = cluster.create(PIPE, object_document("Pipe", "copy", NAMESPACE, spec))
+    section = declared.export_section(declared.read_objects(cluster, NAMESPACE, "main"))
+    project.env["CODE"] = json.dumps([section])
+    assert "differs" not in project.run("up", "--yes").check()
+    after = cluster.get(PIPE, "copy", NAMESPACE)
+    assert (after["spec"], after["metadata"]["uid"]) == (before["spec"], before["metadata"]["uid"])
+    assert DECLARED in after["metadata"]["annotations"]
+
+
+def test_the_upgrade_keeps_a_pipe_with_outputs_and_later_secrets_stay_hidden(project, cluster):
+    project.env |= {"CODE": "[]", "PIPE": json.dumps(TOPIC), "PIPE_PASSWORD": "first"}
+    project.init()
+    project.run("up", "--yes", "--skip-preview", RELEASED="1").check()
+    cluster.patch(PIPE, "topic", NAMESPACE, {"spec": {"desired": "Stopped"}})
+    before = pipe_spec(cluster)
+
+    project.env["PIPE_PASSWORD"] = "second"
+    assert 'desired is "Stopped", not "Running"' in project.run("up", "--yes").check()
+    secret = pipe_spec(cluster)["credentialsSecret"]
+    assert pipe_spec(cluster) == before | {"credentialsSecret": secret}
+    assert cluster.get(SECRET, secret, NAMESPACE)["data"] == {"password": "c2Vjb25k"}
+
+    project.env["HIDDEN"] = "not-for-logs"
+    said = project.run("up", "--yes").check()
+    assert pipe_spec(cluster)["displayName"] == "not-for-logs"
+    assert "pipe topic: displayName" in said
+    assert "not-for-logs" not in said + project.run("stack", "export").check()
 
 
 CHOICES = {

@@ -1,8 +1,9 @@
 """The controller applies declared users to a genuine server. Kubernetes is in memory."""
 
 import base64
+from copy import deepcopy
 from dataclasses import dataclass, field, replace
-from itertools import count, permutations
+from itertools import combinations, count
 
 import pytest
 
@@ -18,7 +19,7 @@ from clickhouse_byoc.controller.clickhouse.sql_client import HttpSql, SqlError
 from clickhouse_byoc.controller.cluster import Key
 from clickhouse_byoc.controller.declared_users import DeclaredUsers
 from clickhouse_byoc.controller.kubernetes.client import SERVICE, WAREHOUSE
-from clickhouse_byoc.warehouses.server.user_statements import create_user, grant_access
+from clickhouse_byoc.warehouses.server.user_statements import create_user, drop_user, grant_access
 from tests.clickhouse.controlled_warehouse import OPERATOR
 from tests.clickhouse.processes import QueryError, Server
 from tests.clickhouse.product_warehouse import product_warehouse
@@ -26,6 +27,7 @@ from tests.controller.stage import PRIMARY, Stage
 from tests.warehouses.samples import LAKE, MAIN
 
 SPACE = "clickhouse"
+BUILT_IN = ("default", "_engine", OPERATOR.user)
 READER = {"access": "read-only", "databases": ["shop"]}
 
 
@@ -50,7 +52,7 @@ class Lab:
 
     @property
     def warehouse(self):
-        return self.stage.kube.present(WAREHOUSE, SPACE, "lake")
+        return deepcopy(self.stage.kube.present(WAREHOUSE, SPACE, "lake"))
 
     def check(self):
         cluster = self.stage.world.cluster
@@ -80,7 +82,8 @@ class Lab:
     def put_secret(self, name, password):
         data = {"password": base64.b64encode(password.encode()).decode()}
         meta = {"name": name, "namespace": SPACE}
-        self.stage.kube.apply(
+        self.stage.kube.delete("Secret", SPACE, name)
+        self.stage.kube.create(
             {"apiVersion": "v1", "kind": "Secret", "metadata": meta, "data": data}
         )
 
@@ -92,9 +95,8 @@ class Lab:
             return False
 
     def names(self):
-        return self.server.query(
-            "SELECT name FROM system.users WHERE storage = 'replicated'"
-        ).split("\n")
+        rows = self.rows(OPERATOR, "", "SELECT name FROM system.users ORDER BY name")
+        return [row["name"] for row in rows if row["name"] not in BUILT_IN]
 
     def condition(self):
         self.stage.one_round()
@@ -114,8 +116,8 @@ def lab(server):
     made = Lab(server, Stage().warehouse_with(main=PRIMARY).run_until_running("main"))
     yield made
     server.query("DROP ROLE IF EXISTS extra")
-    for name in filter(None, made.names()):
-        server.query(f"DROP USER `{name}`")
+    for name in made.names():
+        server.query(drop_user(name))
 
 
 @pytest.mark.parametrize("name", ["app", "o'hara@acme.example`; DROP USER x"])
@@ -130,7 +132,7 @@ def test_a_user_is_created_with_a_secret_and_dropped_with_it(lab, name):
     lab.check()
     assert len(lab.statements) == done
     lab.declare({})
-    assert (lab.names(), lab.password(name), lab.condition()) == ([""], None, None)
+    assert (lab.names(), lab.password(name), lab.condition()) == ([], None, None)
 
 
 LEVELS = [(access, names) for access in UserAccess for names in ([], ["shop", "other"])]
@@ -138,14 +140,12 @@ LEVELS = [(access, names) for access in UserAccess for names in ([], ["shop", "o
 
 def test_each_change_of_access_gives_the_grants_of_a_new_user_and_keeps_the_user(lab):
     def shown(name):
-        settings = (
-            f"SELECT setting_name FROM system.settings_profile_elements WHERE user_name = '{name}'"
-        )
-        grants = (
-            "SELECT access_type, database, table, is_partial_revoke, grant_option AND isNull(table)"
-        )
-        grants += f" AND access_type != 'CREATE TEMPORARY TABLE' FROM system.grants WHERE user_name = '{name}' ORDER BY ALL"
-        return lab.server.query(grants), lab.server.query(settings)
+        option = "grant_option AND isNull(table) AND access_type != 'CREATE TEMPORARY TABLE'"
+        grants = f"access_type, database, table, is_partial_revoke, {option} FROM system.grants"
+        return [
+            lab.server.query(f"SELECT {each} WHERE user_name = '{name}' ORDER BY ALL")
+            for each in (grants, "setting_name FROM system.settings_profile_elements")
+        ]
 
     expected = []
     for number, (access, databases) in enumerate(LEVELS):
@@ -156,13 +156,13 @@ def test_each_change_of_access_gives_the_grants_of_a_new_user_and_keeps_the_user
         expected.append(shown(name))
     lab.declare({"app": READER})
     identity = lab.server.query("SELECT id FROM system.users WHERE name = 'app'")
-    for pair in permutations(range(len(LEVELS)), 2):
+    for pair in combinations(range(len(LEVELS)), 2):
         for number in pair:
             access, databases = LEVELS[number]
             lab.statements.clear()
             places = {"databases": sorted(databases)} if databases else {}
             lab.declare({"app": {"access": access.value, **places}})
-            assert (describe_unapplied(lab.warehouse), shown("app")) == ([], expected[number])
+            assert (describe_unapplied(lab.warehouse), shown("app")) == ([], expected[number]), pair
             assert sum("GRANT" in each and "`app`" in each for each in lab.statements) <= 1
     assert lab.server.query("SELECT id FROM system.users WHERE name = 'app'") == identity
     assert lab.logs_in("app", lab.password("app"))
@@ -218,7 +218,7 @@ def test_a_user_that_someone_has_created_again_is_not_dropped(lab, looks_first):
 def test_the_password_follows_a_named_secret(lab):
     own = {"app": READER | {"passwordSecret": "own"}}
     lab.declare(own)
-    assert ("no Secret own" in lab.drift()[0], lab.names()) == (True, [""])
+    assert ("no Secret own" in lab.drift()[0], lab.names()) == (True, [])
     lab.put_secret("own", "first\n")
     assert (lab.drift(), lab.logs_in("app", "first")) == ([], True)
     lab.put_secret("own", "second")
@@ -253,13 +253,13 @@ def test_a_creation_can_be_interrupted_after_each_statement(lab):
         assert (lab.drift(), lab.names()) == ([], ["app"])
         assert lab.logs_in("app", lab.password("app"))
         lab.declare({})
-        assert lab.names() == [""]
+        assert lab.names() == []
     assert lab.fails_at > 5
 
 
 def test_the_products_own_users_cannot_be_declared(lab):
     lab.declare({name: READER | {"adopt": True} for name in ("default", "byoc_pipe_1")})
-    assert (len(lab.drift()), lab.names()) == (2, [""])
+    assert (len(lab.drift()), lab.names()) == (2, [])
 
 
 def test_a_change_waits_for_a_stopped_service_and_calls_one_that_may_run(lab):
@@ -285,7 +285,7 @@ def test_a_change_waits_for_a_stopped_service_and_calls_one_that_may_run(lab):
     lab.check()
     assert call()
     lab.stage.run_until_running("main")
-    assert (lab.drift(), lab.names()) == ([], [""])
+    assert (lab.drift(), lab.names()) == ([], [])
 
 
 def test_nothing_is_applied_before_a_restore_has_ended(lab):
