@@ -32,7 +32,8 @@ def check_pipes(config: "AnyConfig") -> Iterator[Finding]:
                 spec = pipe.model_dump(mode="json", by_alias=True, exclude_none=True)
                 for each in spec_problems(spec, destinations_of(config)):
                     place = (*path, *each.field.split("."))
-                    yield Finding(place, each.wrong, each.right, also=(("destinations",),))
+                    also = (("destinations",), (*path, "source"))
+                    yield Finding(place, each.wrong, each.right, also)
 
 
 def spec_problems(spec: Document, destinations: Sequence[Destination]) -> Iterator[Problem]:

@@ -18,6 +18,20 @@ LIMITS = {
     "minimum": "ge",
     "maximum": "le",
 }
+EXAMPLES = {
+    "source": {"kafka": {"brokers": ["kafka.example.com:9092"], "topics": ["orders"]}},
+    "url": "https://example.com/orders",
+    "format": "JSONEachRow",
+    "brokers": ["kafka.example.com:9092"],
+    "topics": ["orders"],
+    "host": "db.example.com",
+    "database": "shop",
+    "tableMappings": [{"sourceTable": "orders", "targetTable": "orders"}],
+    **dict.fromkeys(("sourceTable", "targetTable"), "orders"),
+    **dict.fromkeys(("name", "sourceField", "destinationField"), "id"),
+    "type": "UInt64",
+}
+"""Messages show these for the required keys."""
 
 
 def section_from(name: str, schema: Schema, base: type[Section] = Section) -> type[Section]:
@@ -28,7 +42,7 @@ def section_from(name: str, schema: Schema, base: type[Section] = Section) -> ty
         kind = type_from(name + key[0].upper() + key[1:], field)
         about = {"alias": key, "description": field["description"].removesuffix(".")}
         if key in schema.get("required", ()):
-            fields[to_snake(key)] = kind, Field(**about)
+            fields[to_snake(key)] = kind, Field(examples=[EXAMPLES[key]], **about)
         elif field.get("default", {}) == {}:
             fields[to_snake(key)] = kind | None, Field(None, **about)
         else:

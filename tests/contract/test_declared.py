@@ -196,7 +196,7 @@ def test_an_export_adopts_the_other_users_that_have_a_level():
         (
             TOPIC,
             {"source": FILES["source"]},
-            ["topics", "format", "offset", "url", "format", "isContinuous"],
+            ["topics", "url", "format", "isContinuous"],
         ),
     ],
 )

@@ -3,8 +3,11 @@
 import json
 import os
 import random
+import subprocess
+import sys
 import threading
 from contextlib import suppress
+from pathlib import Path
 
 import pytest
 import yaml
@@ -279,3 +282,29 @@ def test_a_history_of_edits_commands_and_autoscaling(project, cluster):
         assert {key: spec.get(key) for key in expected} == expected, seed
         drifted = {key for key in code if code[key] != expected[key]}
         assert {each.key for each in find_drift(found)} == drifted, seed
+
+
+LIBRARY = """
+    own = pulumi.ComponentResource("byoc:aws:Deployment", "own")
+    pulumi.ComponentResource(
+        "byoc:aws:Cluster", "own.cluster", None, pulumi.ResourceOptions(parent=own)
+    ).register_outputs({"kubeconfig": pathlib.Path("kubeconfig").read_text()})
+"""
+
+
+def test_drift_reports_the_keys_of_a_program_that_uses_the_library(project, cluster):
+    def drift():
+        command = [str(Path(sys.executable).with_name("byoc")), "drift"]
+        return subprocess.run(
+            command, cwd=project.folder, env=project.environment(), capture_output=True, text=True
+        )
+
+    project.write(HEAD + PROGRAM + LIBRARY)
+    declare(project, replicas=2)
+    project.up().check()
+    same = drift()
+    assert (same.returncode, same.stdout) == (0, "test: no drift\n"), same.stderr
+    change(cluster, replicas=3)
+    found = drift()
+    assert (found.returncode, "byoc new" in found.stderr) == (3, False)
+    assert "replicas is 3, not 2" in found.stdout

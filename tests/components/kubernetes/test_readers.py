@@ -7,6 +7,7 @@ from clickhouse_byoc.components.kubernetes.logs.args import LogsArgs
 from clickhouse_byoc.components.kubernetes.logs.layer import Logs
 from clickhouse_byoc.components.kubernetes.names import PERMANENT, Namespace
 from clickhouse_byoc.components.kubernetes.platform.readers import JUDGED_BY, READER_RIGHTS
+from clickhouse_byoc.contract.declared.keys import KEYS
 from tests.components.kubernetes.baseline import DEPLOYMENT, everything, objects
 from tests.components.kubernetes.cluster import Cluster, collection
 from tests.engine import run
@@ -24,7 +25,7 @@ def test_every_kind_of_the_stack_but_secrets_has_its_row() -> None:
     ours -= set(JUDGED_BY)
     assert made - ours == {("", resource) for resource in UNSEEN}
     # of warehouses, whose objects are made beside the layers
-    assert ours - made <= {("byoc.clickhouse.dev", kind) for kind in ("services", "warehouses")}
+    assert ours - made == {("byoc.clickhouse.dev", f"{kind.lower()}s") for kind in KEYS}
 
 
 def test_a_row_is_for_looking_at_one_object() -> None:

@@ -63,7 +63,7 @@ def keys(request: pytest.FixtureRequest) -> list[Key]:
 
 
 def test_every_list_may_be_on_one_line(keys: list[Key]) -> None:
-    lists = [key for key in keys if key.is_list]
+    lists = [key for key in keys if key.is_list and not key.section.keeps_text]
     assert len(lists) > 10
     for key in lists:
         for value in ("a, b, c", "a,b,c,", "a; b; c", "a\nb\nc\n", ["a, b", "c"]):

@@ -8,6 +8,7 @@ from typing import Any
 
 from clickhouse_byoc.infra.config import AnyConfig, ConfigError, parse
 from clickhouse_byoc.infra.config.model_fields import sections_in
+from clickhouse_byoc.infra.config.pipes import PipeConfig
 from clickhouse_byoc.infra.config.section import Section
 from tests.infra.config.documents import Document, changed, without
 
@@ -47,13 +48,14 @@ class Change:
 
 
 def keys_of(model: type[Section], prefix: str = "") -> Iterator[str]:
-    """As the reference writes them, without the namespace. Sections are not keys; lists are."""
+    """As the reference writes them, without the namespace. Sections are not keys; lists are.
+    tests/contract/test_declared.py has the keys of a pipe that are fixed."""
     for field in model.model_fields.values():
         key, section = f"{prefix}{field.alias}", next(sections_in(field.annotation), None)
         is_list = getattr(field.annotation, "__origin__", None) is tuple
         if section is None or is_list:
             yield key
-        if section is not None:
+        if section not in (None, PipeConfig):
             yield from keys_of(section, f"{key}[]." if is_list else f"{key}.")
 
 

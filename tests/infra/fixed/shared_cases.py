@@ -17,7 +17,13 @@ SECOND = {
         | {"schedule": [{"name": "day", "at": "08:00", "replicas": 4}]}
     ],
     "serverConfig": OWN,
+    "users": [{"name": "reports"}],
     "backup": {"bucket": {"name": "acme-backups"}},
+}
+PIPE = {
+    "name": "files",
+    "source": {"bucket": {"url": "s3://acme-events/*", "format": "Parquet"}},
+    "destination": {"table": "events", "columns": [{"name": "id", "type": "UInt64"}]},
 }
 INSIDE: Document = {
     "destinations": [{"name": "kafka", "cidrs": ["192.168.8.0/24"], "ports": [9092]}],
@@ -119,6 +125,10 @@ VALUES: Mapping[str, Sequence[Any]] = {
             "services[].schedule[].memoryGib": 8,
         }.items()
     },
+    "warehouses[].users[].name": ["other"],
+    "warehouses[].users[].databases": [["shop"]],
+    "warehouses[].users[].passwordSecret": ["own"],
+    "warehouses[].services[].pipes": [[PIPE]],
     "warehouses[].services[].name": ["other"],
     "warehouses[].services[].role": [
         Edits({"warehouses.0.services.0.role": "secondary",
