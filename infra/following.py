@@ -10,6 +10,7 @@ from collections.abc import Collection
 from contextlib import suppress
 
 import pulumi
+from pulumi.runtime.rpc import is_rpc_secret
 
 from clickhouse_byoc.common.kubeconfig import open_http
 from clickhouse_byoc.common.kubeconfig.api_errors import translate_errors
@@ -48,24 +49,21 @@ def follow_edits(
     """Returns `opts` with the hook. `resource` is the object's name in the program."""
     provider, subject = provider_of(opts), f"{kind.lower()} {name}"
 
-    async def apply_edits(_: pulumi.ResourceHookArgs) -> None:
+    async def apply_edits(args: pulumi.ResourceHookArgs) -> None:
         kubeconfig = await provider.cluster.future() if provider else None
         if kubeconfig is None:
             pulumi.log.warn(f"The cluster is not known yet, so the changes of {subject} are not.")
             return
         declared = await code.future() if isinstance(code, pulumi.Output) else code
         is_secret = isinstance(code, pulumi.Output) and await code.is_secret()
+        is_secret |= had_secret(args.urn)
         if declared is None:
             pulumi.log.warn(f"An Output is not known yet, so the changes of {subject} are not.")
             return
+        secrets = recorded_secrets() if kind == "Pipe" else set()
         try:
             before, after = await asyncio.to_thread(
-                update_object,
-                kubeconfig,
-                kind,
-                name,
-                declared,
-                recorded_secrets() if kind == "Pipe" else (),
+                update_object, kubeconfig, kind, name, declared, secrets
             )
         except OperationError as error:
             hidden = f"The change of {subject} has failed. The reason may quote a secret Output."
@@ -85,6 +83,12 @@ def follow_edits(
 
 def masked(change: KeyChange) -> KeyChange:
     return KeyChange(key=change.key, old="[secret]", new="[secret]")
+
+
+def had_secret(urn: str) -> bool:
+    """Checks whether the last update has declared a key of the object with a secret Output."""
+    held = read_records()[urn] if urn in read_records() else None  # noqa: SIM401 - no dict
+    return held is not None and is_rpc_secret(outputs_of(held).get("metadata"))
 
 
 def recorded_secrets() -> set[str]:

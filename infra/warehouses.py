@@ -77,7 +77,7 @@ def create_pipe(
     if not is_plain(values):
         later = pulumi.Output.from_input(values).apply(partial(as_stored, "Pipe"))
         # The provider only knows of secrets in the first spec, because Pulumi ignores later ones.
-        opts = opts.merge(pulumi.ResourceOptions(additional_secret_outputs=["spec"]))
+        opts = opts.merge(pulumi.ResourceOptions(additional_secret_outputs=["spec", "__inputs"]))
     return create_declared(name, "Pipe", {"name": pipe}, spec, known, opts, with_outputs=later)
 
 

@@ -241,7 +241,12 @@ def test_the_upgrade_keeps_a_pipe_with_outputs_and_later_secrets_stay_hidden(pro
     said = project.run("up", "--yes").check()
     assert pipe_spec(cluster)["displayName"] == "not-for-logs"
     assert "pipe topic: displayName" in said
-    assert "not-for-logs" not in said + project.run("stack", "export").check()
+    said += project.run("stack", "export").check() + project.run("refresh", "--yes").check()
+    said += project.run("stack", "export").check()
+    del project.env["HIDDEN"]
+    said += project.up().check()
+    assert "displayName" not in pipe_spec(cluster)
+    assert "not-for-logs" not in said
 
 
 CHOICES = {

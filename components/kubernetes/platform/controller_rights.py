@@ -124,8 +124,8 @@ CONTROLLER_RIGHTS = (
         "",
         "secrets",
         {
-            "get": "reads its password, its copy of SQL users, the files of a serverConfig, and"
-            " the expiry of a service's certificate",
+            "get": "reads its password, its copy of SQL users, the files of a serverConfig, the"
+            " passwords of declared users, and the expiry of a service's certificate",
             "create": "stores passwords, data keys, that copy and what a restore left inactive",
             "patch": "updates that copy and the data keys, and gives each replica its files",
             "delete": "deletes them with the replica, or with the warehouse and its data",
