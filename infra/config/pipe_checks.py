@@ -25,7 +25,7 @@ def check_pipes(config: "AnyConfig") -> Iterator[Finding]:
                 right = "Move its pipes to a service that writes"
                 yield Finding((*at, "access"), "cannot load the rows of a pipe", right)
             for number, pipe in enumerate(service.pipes):
-                path = (*at, "pipes", number)
+                path: tuple[str | int, ...] = (*at, "pipes", number)
                 if pipe.name in names:
                     yield Finding((*path, "name"), "is used twice", "Use a unique name")
                 names.add(pipe.name)

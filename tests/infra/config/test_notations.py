@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 from dataclasses import dataclass
 from enum import Enum
@@ -111,8 +112,8 @@ def test_every_choice_may_be_written_with_hyphens(keys: list[Key]) -> None:
     assert len(choices) > 10
     for key in choices:
         for choice in key.kind:
-            text = "".join(f"-{c}" if c.isupper() else c for c in choice.value).replace("_", "-")
-            assert key.spelled(text.lstrip("-")) in (choice, [choice]), key.path
+            text = re.sub("(?<=[a-z])(?=[A-Z])|_", "-", choice.value)
+            assert key.spelled(text) in (choice, [choice]), key.path
 
 
 ROLE = "arn:aws:iam::111111111111:role/"

@@ -7,6 +7,7 @@ import pulumi
 import pytest
 
 from clickhouse_byoc import aws, gcp
+from clickhouse_byoc.contract.declared.record import recorded_values
 from clickhouse_byoc.contract.names import API_VERSION
 from clickhouse_byoc.contract.pipes.objects import pipe_from
 from tests.infra.library.programs import SMALL, run_program
@@ -26,6 +27,7 @@ ARGS: dict[str, Any] = {
 }
 
 
+USER: Any = {"name": "app", "access": "read-write", "password_secret": "own"}
 FILES = {"bucket": {"url": "s3://acme-events/*.csv", "format": "CSV", "is_continuous": True}}
 WRONG = {
     "source.kinesis: a value is set for an unknown key": {"source": {"kinesis": {}}},
@@ -51,7 +53,7 @@ def declared():
 
     def program():
         deployment = aws.Deployment("byoc", {**SMALL, **LISTED})
-        sales = aws.Warehouse("sales", {"deployment": deployment})
+        sales = aws.Warehouse("sales", {"deployment": deployment, "users": [USER]})
         writer = aws.Service("writer", {"warehouse": sales, "role": "primary"})
         aws.Pipe("orders", {"service": writer, **with_output("10.20.8.1:9096")})
         args = {"source": FILES, "destination": ARGS["destination"]}
@@ -84,6 +86,20 @@ def test_credentials_are_only_in_a_secret_that_outlives_the_pipe():
     assert any(path.startswith("data") for path in secret.secret_paths)
     assert "data" in secret.replace_on_changes
     assert {secret.urn, declared().named("writer").urn} <= pipe.depends_on
+
+
+def test_the_keys_of_a_pipe_are_recorded_with_the_values_of_outputs():
+    pipe = pipe_named("orders")
+    assert recorded_values(pipe.inputs)["source.kafka.brokers"] == ["10.20.8.1:9096"]
+    assert "desired" not in recorded_values(pipe.inputs)
+    assert "spec" in pipe.ignore_changes
+
+
+def test_a_warehouse_takes_its_users():
+    [sales] = (e for e in declared().all(PIPE.replace("Pipe", "Warehouse")) if e.name == "sales")
+    assert sales.inputs["spec"]["users"] == {
+        "app": {"access": "read-write", "passwordSecret": "own"}
+    }
 
 
 def test_a_service_that_the_deployment_lists_is_named():
