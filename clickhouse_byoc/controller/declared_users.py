@@ -214,7 +214,7 @@ class UsersPass:
         text = ""
         with suppress(UnicodeDecodeError):  # reported like a missing key
             text = base64.b64decode(data_of(found).get(PASSWORD_KEY, "")).decode()
-        version = found["metadata"]["resourceVersion"] if found else ""
+        version = "{uid}/{resourceVersion}".format_map(found["metadata"]) if found else ""
         return password_in({PASSWORD_KEY: text}, PASSWORD_KEY), version
 
     def delete_generated_secret(self, name: str) -> None:
