@@ -40,7 +40,7 @@ def drift(
 
     try:
         deployment = open_checked_stack(stack)
-    except OperationError:
+    except OperationError:  # such a program has no settings in its stack file
         if (library := open_library_stack(stack)) is None:
             raise
         say(

@@ -1,10 +1,18 @@
 """The review of a pull request starts from the live spec of a warehouse or a service."""
 
+from types import SimpleNamespace
+
+from pulumi_policy.proxy import UNKNOWN_STRING_VALUE, unknown_checking_proxy
+
 from clickhouse_byoc.contract.declared.record import DECLARED, record_text
 from clickhouse_byoc.costs.prices import read_prices
 from clickhouse_byoc.infra.state_layers import OWN_OBJECTS, resource_of
 from clickhouse_byoc.operations.deployments.events import Change
-from clickhouse_byoc.operations.plans.declared_steps import price_changes, with_live_spec
+from clickhouse_byoc.operations.plans.declared_steps import (
+    complete_steps,
+    price_changes,
+    with_live_spec,
+)
 from clickhouse_byoc.operations.plans.steps import Step
 from clickhouse_byoc.operations.plans.value_changes import value_changes
 from clickhouse_byoc.policies.declared import as_declared
@@ -51,3 +59,19 @@ def test_no_allow_list_and_a_shorter_retention_are_dangers():
 def test_policies_see_the_declared_values():
     step = planned(OBJECTS[0], {"dataRetention": "delete"})
     assert as_declared(step.type, step.new)["spec"]["dataRetention"] == "delete"
+
+
+def test_a_pipe_with_an_unknown_output_stops_no_policy():
+    metadata = {"annotations": {DECLARED: UNKNOWN_STRING_VALUE}}
+    props = unknown_checking_proxy({"metadata": metadata, "spec": {"service": "primary"}})
+    assert as_declared(f"{OWN_OBJECTS}v1alpha1:Pipe", props)["spec"]["service"] == "primary"
+
+
+def test_the_review_only_gets_objects_because_its_role_may_not_list():
+    def find(kind, name, _):
+        same = (e for e in OBJECTS if (e["kind"], e["metadata"]["name"]) == (kind.name, name))
+        return next(same, None)
+
+    fake_deployment = SimpleNamespace(cluster=lambda: SimpleNamespace(find=find))
+    [step], _ = complete_steps(fake_deployment, (planned(OBJECTS[1], BEFORE | {"replicas": 3}),))
+    assert (step.old["spec"]["replicas"], step.new["spec"]["replicas"]) == (5, 3)
