@@ -20,12 +20,27 @@ from clickhouse_byoc.infra.library.inputs import (
     LogsArgsDict,
     MaintenanceWindowArgsDict,
     OwnServerArgsDict,
+    PipeArgsDict,
+    PipeDestinationArgsDict,
+    PipeDestinationColumnsArgsDict,
+    PipeDestinationTableDefinitionArgsDict,
+    PipeDestinationTableDefinitionEngineArgsDict,
+    PipeFieldMappingsArgsDict,
+    PipeSettingsArgsDict,
+    PipeSourceArgsDict,
+    PipeSourceBucketArgsDict,
+    PipeSourceKafkaArgsDict,
+    PipeSourceKafkaSchemaRegistryArgsDict,
+    PipeSourcePostgresArgsDict,
+    PipeSourcePostgresSettingsArgsDict,
+    PipeSourcePostgresTableMappingsArgsDict,
     PlatformArgsDict,
     ScalingArgsDict,
     ScheduleRuleArgsDict,
     ServiceArgsDict,
     ServiceTlsArgsDict,
     TailscaleArgsDict,
+    UserArgsDict,
     WarehouseArgsDict,
 )
 from clickhouse_byoc.infra.library.pipe_inputs import (
@@ -68,18 +83,32 @@ __all__ = [
     "OwnServerArgsDict",
     "OwnVpcArgsDict",
     "PeeringArgsDict",
+    "PipeArgsDict",
+    "PipeDestinationArgsDict",
     "PipeDestinationArgsDict",
     "PipeDestinationColumnsArgsDict",
+    "PipeDestinationColumnsArgsDict",
+    "PipeDestinationTableDefinitionArgsDict",
     "PipeDestinationTableDefinitionArgsDict",
     "PipeDestinationTableDefinitionEngineArgsDict",
+    "PipeDestinationTableDefinitionEngineArgsDict",
+    "PipeFieldMappingsArgsDict",
     "PipeFieldMappingsArgsDict",
     "PipeSettingsArgsDict",
+    "PipeSettingsArgsDict",
+    "PipeSourceArgsDict",
     "PipeSourceArgsDict",
     "PipeSourceBucketArgsDict",
+    "PipeSourceBucketArgsDict",
+    "PipeSourceKafkaArgsDict",
     "PipeSourceKafkaArgsDict",
     "PipeSourceKafkaSchemaRegistryArgsDict",
+    "PipeSourceKafkaSchemaRegistryArgsDict",
+    "PipeSourcePostgresArgsDict",
     "PipeSourcePostgresArgsDict",
     "PipeSourcePostgresSettingsArgsDict",
+    "PipeSourcePostgresSettingsArgsDict",
+    "PipeSourcePostgresTableMappingsArgsDict",
     "PipeSourcePostgresTableMappingsArgsDict",
     "PlatformArgsDict",
     "PrivateLinkArgsDict",
@@ -91,6 +120,7 @@ __all__ = [
     "StorageArgsDict",
     "TailscaleArgsDict",
     "TaintArgsDict",
+    "UserArgsDict",
     "WarehouseArgsDict",
 ]
 
@@ -522,5 +552,5 @@ class DeploymentArgs(TypedDict, total=False):
     warehouses: Sequence[WarehouseArgsDict]
     """Warehouses to create with the deployment. Change them later with `byoc`, not here."""
     allow_deletion: Sequence[str]
-    """Buckets, volumes, warehouses and services that a change of this file may delete with their
-    data. `byoc preview` prints the entries that a change needs."""
+    """Buckets, volumes, warehouses, services and pipes that a change of this file may delete with
+    their data. `byoc preview` prints the entries that a change needs."""

@@ -10,6 +10,8 @@ from typing import Literal, Required, TypedDict
 
 import pulumi
 
+from clickhouse_byoc.infra.library.pipe_inputs import PipeSettings
+
 
 class DestinationArgsDict(TypedDict, total=False):
     name: Required[str]
@@ -144,6 +146,20 @@ class OwnServerArgsDict(TypedDict, total=False):
     """Secret in the same namespace whose keys become files in /etc/clickhouse-files."""
 
 
+class UserArgsDict(TypedDict, total=False):
+    name: Required[str]
+    """Name of the user."""
+    access: Literal["read-only", "read-write", "schema", "admin"]
+    """read-write changes rows, and schema also defines tables."""
+    databases: Sequence[str] | None
+    """Databases that the access covers; all if not set."""
+    password_secret: str | None
+    """Secret in the namespace clickhouse with the key password. If not set, the password is
+    generated in the cluster."""
+    adopt: bool
+    """Manage a user of this name that exists already. It is never dropped."""
+
+
 class HorizontalArgsDict(TypedDict, total=False):
     min_replicas: Required[int]
     """Fewest replicas."""
@@ -191,6 +207,10 @@ class ServiceTlsArgsDict(TypedDict, total=False):
     """Host names that clients connect to, in addition to those inside the cluster."""
 
 
+class PipeArgsDict(PipeSettings):
+    name: str
+
+
 class ServiceSettings(TypedDict, total=False):
     display_name: str | None
     """Name for people."""
@@ -235,6 +255,8 @@ class ServiceSettings(TypedDict, total=False):
 class ServiceArgsDict(ServiceSettings, total=False):
     name: Required[str]
     """Name of the service, unique in the deployment."""
+    pipes: Sequence[PipeArgsDict]
+    """Pipes whose rows this service loads."""
 
 
 class WarehouseSettings(TypedDict, total=False):
@@ -281,6 +303,8 @@ class WarehouseSettings(TypedDict, total=False):
     """Store each small part as one object, if version and storage allow it."""
     server_config: OwnServerArgsDict | None
     """Your own server configuration for all services."""
+    users: Sequence[UserArgsDict]
+    """Database users."""
 
 
 class WarehouseArgsDict(WarehouseSettings, total=False):
