@@ -97,7 +97,7 @@ def of_cloud(model: type[Section], stand_ins: dict[str, str], pipes: list[str]) 
     own = [each for each in own if not each.__name__.startswith("Pipelines")]  # onboarding only
     assert len({class_name(each) for each in own}) == len(own)
     taken = set(map(class_name, own))
-    names = {class_name(each) for each in all_sections(model) if each in SHARED}
+    names = {class_name(each) for each in {*all_sections(model)} & {*SHARED} - IN_PIPES}
     shared = {f"Shared{name}" if name in taken else name: name for name in names}
     imported = (name if name == alias else f"{name} as {alias}" for alias, name in shared.items())
     of_pipes = re.findall(r"^class (\w+ArgsDict)", "\n".join(pipes), re.MULTILINE)
