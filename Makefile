@@ -7,11 +7,12 @@
 # make suite NAME=...   one of tests/suites.toml      make docs            the manual as a site
 # make test-all        what this commit has not passed yet; MINUTES=N does a part
 # make release-check   a row for each suite; fails unless this commit has passed them all
-PYTHON ?= python3
+PYTHON_VERSION := $(shell cat .python-version)
+PYTHON ?= $(shell python$(PYTHON_VERSION) -V >/dev/null 2>&1 && echo python$(PYTHON_VERSION) || echo python3)
 VENV := .venv
 BYOC := $(VENV)/bin/byoc
 RUN_TESTS := $(VENV)/bin/python -m tests.suites
-CHECK_PYTHON = $(PYTHON) -c 'import sys; sys.exit(not (3, 11) <= sys.version_info < (3, 15) and "Python 3.11 to 3.14 is needed, and this is %s. Name another one: make PYTHON=python3.14" % sys.version.split()[0])'
+CHECK_PYTHON = $(PYTHON) -c 'import sys; sys.exit(sys.version_info < (3, 14) and "Python 3.14 or newer is needed, and this is %s. Name another one: make PYTHON=python3.14" % sys.version.split()[0])'
 CLOUD ?= aws
 STACK := $(if $(filter aws,$(CLOUD)),local,local-$(CLOUD))
 
@@ -97,11 +98,11 @@ $(VENV)/ready: requirements.lock bootstrap.lock pyproject.toml setup.py
 # UPGRADE=1 takes the newest versions that pyproject.toml allows. The images' locks follow requirements.lock.
 # The images' locks have no markers, because pip evaluates those for the Python that builds an image.
 lock: venv
-	$(VENV)/bin/uv pip compile --quiet --universal --no-emit-index-url --generate-hashes --all-extras --python-version 3.11 pyproject.toml -o requirements.lock $(if $(UPGRADE),--upgrade)
-	$(VENV)/bin/uv pip compile --quiet --python-platform linux --no-emit-index-url --generate-hashes --constraints requirements.lock --python-version 3.11 infra/images/control.in -o infra/images/control.lock
-	$(VENV)/bin/uv pip compile --quiet --python-platform linux --no-emit-index-url --generate-hashes --constraints requirements.lock --python-version 3.11 infra/images/control-gcp.in -o infra/images/control-gcp.lock
-	$(VENV)/bin/uv pip compile --quiet --python-platform linux --no-emit-index-url --generate-hashes --constraints requirements.lock --python-version 3.11 infra/images/control-azure.in -o infra/images/control-azure.lock
-	$(VENV)/bin/uv pip compile --quiet --python-platform linux --no-emit-index-url --generate-hashes --constraints requirements.lock --extra server --extra gcp --extra azure --python-version 3.11 pyproject.toml -o infra/images/server.lock
+	$(VENV)/bin/uv pip compile --quiet --universal --no-emit-index-url --generate-hashes --all-extras --python-version $(PYTHON_VERSION) pyproject.toml -o requirements.lock $(if $(UPGRADE),--upgrade)
+	$(VENV)/bin/uv pip compile --quiet --python-platform linux --no-emit-index-url --generate-hashes --constraints requirements.lock --python-version $(PYTHON_VERSION) infra/images/control.in -o infra/images/control.lock
+	$(VENV)/bin/uv pip compile --quiet --python-platform linux --no-emit-index-url --generate-hashes --constraints requirements.lock --python-version $(PYTHON_VERSION) infra/images/control-gcp.in -o infra/images/control-gcp.lock
+	$(VENV)/bin/uv pip compile --quiet --python-platform linux --no-emit-index-url --generate-hashes --constraints requirements.lock --python-version $(PYTHON_VERSION) infra/images/control-azure.in -o infra/images/control-azure.lock
+	$(VENV)/bin/uv pip compile --quiet --python-platform linux --no-emit-index-url --generate-hashes --constraints requirements.lock --extra server --extra gcp --extra azure --python-version $(PYTHON_VERSION) pyproject.toml -o infra/images/server.lock
 
 # Builds the console's libraries. UPDATE="uplot@latest ..." first changes their pinned versions. Needs Node.js.
 vendor:

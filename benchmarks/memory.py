@@ -49,7 +49,7 @@ def label(server: str, member: psutil.Process) -> str:
 def proportional_bytes(member: psutil.Process) -> int:
     try:
         return process.proportional_memory_bytes(member.pid)
-    except (FileNotFoundError, ProcessLookupError, PermissionError):
+    except FileNotFoundError, ProcessLookupError, PermissionError:
         return 0
 
 

@@ -116,7 +116,7 @@ def first_answer(kube: Client, name: str) -> None:
             caller = Caller(address=service.spec.clusterIP, password=password)
             if asyncio.run(caller.http("SELECT 1")).strip() == "1":
                 return
-        except (ApiError, OSError, asyncio.IncompleteReadError):
+        except ApiError, OSError, asyncio.IncompleteReadError:
             pass
         time.sleep(POLL_INTERVAL_S)
     sys.exit(f"{name} does not answer")

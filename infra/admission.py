@@ -57,5 +57,5 @@ def find_settings(file: Path | None = None) -> settings.Settings:
     file = file or settings.FILE
     try:
         return settings.parse(read_json(file))
-    except (AttributeError, FileError, KeyError, TypeError, ValueError):
+    except AttributeError, FileError, KeyError, TypeError, ValueError:
         return settings.load(file, {rule.name: rule for rule in all_rules()})

@@ -275,13 +275,13 @@ ACTIONLINT = Tool(
 JAVA = Tool(
     name="java",
     on_path=("java",),
-    oldest="21",  # for Debezium
+    oldest="25",
     sources=(
         CondaEnvironment(
-            version="21.0.10",
+            version="25.0.2",
             executable="java",
             packages={
-                "openjdk": "87126a0022812fb81df02f6807a6c844bf43bffbf51a1320fbc41647cae0fcb2"
+                "openjdk": "703aa71462f1b7b8804e1ba6f2663073c47808c693e8a912eb0ce3191ebe90fb"
             },
         ),
     ),
@@ -295,10 +295,9 @@ KAFKA = Tool(
     ),
 )
 """The broker's jar, in the folder of its class path."""
-OLDEST_PYTHON = python(
-    "3.11.17", "4429baf50718406938c256b8b65bc4fbbaeb9b1513ba161f618908f302cc03e3"
-)
-NEWEST_PYTHON = python("3.14.8", "32a39d6b85fd55d9949ea48d63887bef0dc61dca46d9844d4b409eb993460617")
+OLDEST_PYTHON = python("3.14.8", "32a39d6b85fd55d9949ea48d63887bef0dc61dca46d9844d4b409eb993460617")
+"""The control image has this one."""
+NEWEST_PYTHON = python("3.15.1", "4e6119d277912509cfb7d68788533ca6d53e30322ff0fdcf4d8bafd60b0d6f2d")
 """The guide to the first deployment is tested on both."""
 POSTGRESQL = Tool(
     name="postgresql",
@@ -340,12 +339,12 @@ NODE = Tool(
     name="node",
     on_path=("node",),
     companions=("npm",),
-    oldest="22",  # for Azurite
+    oldest="26",
     sources=(
         CondaEnvironment(
-            version="24.16.0",
+            version="26.10.0",
             executable="node",
-            packages={"nodejs": "a29ceb68173908a975fe5661b187b916be549bf89aa1b503d833333201a73b7e"},
+            packages={"nodejs": "ea1ae98c7352198d6d6a4027f4a60d2b634e05d5fd6f0b97e72fc6c16712b2c7"},
         ),
     ),
 )

@@ -12,7 +12,7 @@ from collections.abc import Callable
 from dataclasses import asdict
 from functools import wraps
 from pathlib import Path
-from typing import Annotated, Any, ParamSpec
+from typing import Annotated, Any
 
 import typer
 
@@ -37,10 +37,7 @@ def main_checkout() -> Path:
     return find_project(Path.cwd())
 
 
-P = ParamSpec("P")
-
-
-def report_errors(command: Callable[P, None]) -> Callable[P, None]:
+def report_errors[**P](command: Callable[P, None]) -> Callable[P, None]:
     """Prints a LocalError and exits with code 1."""
 
     @wraps(command)

@@ -1,5 +1,5 @@
 """The root file system of the control image, without a registry or a container engine: Debian's
-Python in place of the official image, and on it the dependencies that the image has."""
+libraries and conda-forge's Python in place of the official image, and the image's dependencies."""
 
 from __future__ import annotations
 
@@ -13,16 +13,21 @@ from pathlib import Path
 from clickhouse_byoc.common.clouds import Cloud
 from clickhouse_byoc.infra.images import contents
 from clickhouse_byoc.infra.images.manifest import ImageError
+from clickhouse_byoc.local import catalog
 from clickhouse_byoc.local.cache import GIB, building, require_disk_space
 from clickhouse_byoc.local.debian import Scope, fetch, release_codename
 from clickhouse_byoc.local.errors import LocalError
 
 Say = Callable[[str], None]
 
-PACKAGES = ("libpython3-stdlib", "libstdc++6", "netbase", "python3-minimal", "tzdata")
+PACKAGES = ("libc6", "libstdc++6", "netbase", "tzdata")
 """The parts of the official image that the programs can use; numpy needs the C++ library."""
+[PYTHON] = catalog.OLDEST_PYTHON.sources
+PREFIX = Path("usr/local")
+"""Where the official image has Python."""
 PLACE = "app"
 MOUNT_POINTS = (Path("dev"), Path("proc"), Path("run"), Path("sys"), Path("tmp"))
+WITHOUT_BYTECODE = shutil.ignore_patterns("__pycache__")
 MERGED = ("bin", "lib", "lib64", "sbin")
 ARCHITECTURES = {"x86_64": "amd64", "aarch64": "arm64"}
 
@@ -37,10 +42,15 @@ def provision(cache: Path, env: Mapping[str, str], say: Say, cloud: Cloud = Clou
         return target
     require_disk_space(cache, GIB // 2, "The control image")
     base = fetch(PACKAGES, cache, env=env, say=say, scope=Scope.WITH_DEPENDENCIES)
+    PYTHON.fetch(cache, env, say)
+    python = PYTHON.program(cache).parent.parent
     with building(target) as draft:
         if draft is not None:
             say("control image: installing its dependencies")
             shutil.copytree(base, draft, symlinks=True, copy_function=link, dirs_exist_ok=True)
+            shutil.copytree(
+                python, draft / PREFIX, symlinks=True, copy_function=link, ignore=WITHOUT_BYTECODE
+            )
             complete(draft)
             add_dependencies(draft, cloud)
     return target
@@ -48,7 +58,8 @@ def provision(cache: Path, env: Mapping[str, str], say: Say, cloud: Cloud = Clou
 
 def recipe(cloud: Cloud) -> str:
     parts = (contents.LOCKS.get(cloud, contents.LOCK), Path(contents.__file__), Path(__file__))
-    return hashlib.sha256(b"\0".join(part.read_bytes() for part in parts)).hexdigest()[:12]
+    texts = [PYTHON.version.encode(), *(part.read_bytes() for part in parts)]
+    return hashlib.sha256(b"\0".join(texts)).hexdigest()[:12]
 
 
 def link(source: str, target: str) -> None:
@@ -61,7 +72,6 @@ def complete(root: Path) -> None:
     for name in MERGED:
         if not (root / name).exists() and (root / "usr" / name).exists():
             (root / name).symlink_to(f"usr/{name}")
-    (root / "usr" / "bin" / "python").symlink_to("python3")
     for folder in MOUNT_POINTS:
         (root / folder).mkdir(parents=True, exist_ok=True)
     (root / "tmp").chmod(0o1777)
@@ -69,7 +79,7 @@ def complete(root: Path) -> None:
 
 def add_dependencies(root: Path, cloud: Cloud) -> None:
     folder = root / PLACE
-    python = (root / "usr" / "bin" / "python3").readlink().name.removeprefix("python")
+    python = (root / PREFIX / "bin" / "python3").readlink().name.removeprefix("python")
     try:
         contents.add_dependencies(
             folder,
@@ -84,7 +94,7 @@ def add_dependencies(root: Path, cloud: Cloud) -> None:
         ) from problem
     if contents.can_compile(python):
         contents.compile_all(folder, f"/{PLACE}")
-        library = f"usr/lib/python{python}"  # else every pod compiles it at every start
+        library = f"{PREFIX}/lib/python{python}"  # else every pod compiles it at every start
         contents.compile_all(root / library, f"/{library}")
     for place, part in contents.program_parts().items():
         (folder / place).parent.mkdir(exist_ok=True)

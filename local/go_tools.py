@@ -236,7 +236,7 @@ def require_go(tool: GoTool, env: Mapping[str, str]) -> None:
         raise LocalError(
             f"{tool.name} {tool.version} has to be built from its Go module, and there is no "
             f"`go` on PATH.",
-            "Install Go 1.26 or newer.",
+            "Install Go 1.27 or newer.",
         )
 
 

@@ -260,7 +260,7 @@ def find_instance(checkout: Path) -> Instance | None:
             cloud=Cloud(recorded.get("cloud", Cloud.AWS)),
             clickhouse=ClickHouse(recorded.get("clickhouse", ClickHouse.AUTO)),
         )
-    except (FileNotFoundError, ValueError, KeyError):
+    except FileNotFoundError, ValueError, KeyError:
         return None
 
 

@@ -131,7 +131,7 @@ def printed_version(tool: Tool, program: Path) -> str:
             check=False,
             env={**os.environ, **libraries_beside(str(program))},
         )
-    except (OSError, subprocess.TimeoutExpired):
+    except OSError, subprocess.TimeoutExpired:
         return ""
     found = re.search(r"\d+(?:\.\d+)+", answer.stdout + answer.stderr)
     return found.group() if found and answer.returncode == 0 else ""

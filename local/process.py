@@ -37,7 +37,7 @@ class RunningProcess:
         for process in self.tree():
             try:
                 total += proportional_memory_bytes(process.pid)
-            except (psutil.NoSuchProcess, FileNotFoundError, ProcessLookupError):
+            except psutil.NoSuchProcess, FileNotFoundError, ProcessLookupError:
                 continue
         return total
 
@@ -99,7 +99,7 @@ def find(name: str, run_dir: Path) -> RunningProcess | None:
         if not same or process.status() == psutil.STATUS_ZOMBIE:
             return None
         return RunningProcess(name=name, pid=process.pid, started_at_s=record["started_at_s"])
-    except (FileNotFoundError, ValueError, KeyError, psutil.NoSuchProcess):
+    except FileNotFoundError, ValueError, KeyError, psutil.NoSuchProcess:
         return None
 
 

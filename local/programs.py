@@ -142,5 +142,5 @@ def find_control(env: Mapping[str, str], say: Say, cloud: Cloud = Cloud.AWS) -> 
         say(f"control image: {problem}")
         origin = "its programs run in this checkout's environment"
         return Program(name="control", kind=Kind.MISSING, version="", origin=origin, path=None)
-    origin = "the image's dependencies on Debian's Python"
+    origin = "the image's dependencies on conda-forge's Python"
     return Program(name="control", kind=Kind.GENUINE, version="", origin=origin, path=root)

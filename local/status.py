@@ -138,7 +138,7 @@ def kubelet_report(instance: Instance) -> dict[str, Any]:
         ) as answer:
             report: dict[str, Any] = json.load(answer)
             return report
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return {}
 
 

@@ -4,15 +4,13 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum
 from functools import cache, cached_property
-from typing import Any, TypeVar
+from typing import Any
 
 from clickhouse_byoc.contract.names import GROUP
 from clickhouse_byoc.policies.cel import Cel
 
 Props = Mapping[str, Any]
 Parameters = Mapping[str, Any]
-Item = TypeVar("Item")
-Key = TypeVar("Key")
 Places = Mapping[tuple[str, str], list[int]]
 """Positions of resources in their stack, by type and URN or by type and id."""
 
@@ -57,7 +55,7 @@ class Stack:
     """Resources are found by index; each index is built once, when it is first needed."""
 
     resources: tuple[Resource, ...]
-    declared: "Stack | None" = None
+    declared: Stack | None = None
     """The same resources with their inputs, if `resources` have their outputs. A preview knows
     fewer of those, and none in a cluster that does not exist yet."""
 
@@ -109,7 +107,7 @@ class Stack:
         return cache(self._find_referrers)
 
 
-def places_by(items: Iterable[Item], key: Callable[[Item], Key]) -> dict[Key, list[int]]:
+def places_by[Item, Key](items: Iterable[Item], key: Callable[[Item], Key]) -> dict[Key, list[int]]:
     """Positions of the items that share a key."""
     places: dict[Key, list[int]] = {}
     for place, item in enumerate(items):

@@ -6,16 +6,13 @@ stops the searches that need it, and no others.
 
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 from clickhouse_byoc.policies.pods import Block, selects
 from clickhouse_byoc.policies.shapes import at
 
-Item = TypeVar("Item")
-Key = TypeVar("Key")
 
-
-class Groups(Generic[Key, Item]):
+class Groups[Key, Item]:
     """Items by key."""
 
     def __init__(self, items: Iterable[Item], key: Callable[[Item], Key]) -> None:

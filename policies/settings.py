@@ -211,5 +211,5 @@ def _exemption_problems(
         yield f"{place}.rule: there is no rule {row['rule']}"
     try:
         _last_day(row.get("until") or NEVER)
-    except (TypeError, ValueError):
+    except TypeError, ValueError:
         yield f"{place}.until: {row['until']!r} is not a date such as 2027-03-31, or {NEVER}"

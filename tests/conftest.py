@@ -14,7 +14,6 @@ from hypothesis import settings
 
 from clickhouse_byoc.common.garbage_collection import collect_rarely
 from clickhouse_byoc.components.aws.eks_releases import OTHER_DAY
-from clickhouse_byoc.local.aws.parser_lock import parse_in_one_thread_at_a_time
 from clickhouse_byoc.local.clickhouse.engine import Engine, provision
 from clickhouse_byoc.local.environment import NO_AWS_PROFILES
 from clickhouse_byoc.local.instance import ClickHouse
@@ -36,7 +35,6 @@ def pytest_configure(config: pytest.Config) -> None:
     starts to interrupt it."""
     forget_cloud_settings()
     collect_rarely()
-    parse_in_one_thread_at_a_time()
     os.environ.setdefault(OTHER_DAY, SUPPORT_DAY)
     os.environ.setdefault("GOGC", "300")  # the Pulumi CLI spends much of its time on garbage
     if signal.getsignal(signal.SIGINT) is signal.SIG_IGN:

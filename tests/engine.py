@@ -142,7 +142,7 @@ def run(
 
 def _run_isolated(
     program: Callable[[], object],
-    monitor: "MemoryMonitor",
+    monitor: MemoryMonitor,
     config: dict[str, str],
     secret_config: list[str],
 ) -> None:

@@ -115,6 +115,6 @@ def wait_until_ready(server: str, folder: Path, process: subprocess.Popen[bytes]
         try:
             with urllib.request.urlopen(f"{server}/readyz", timeout=2, context=context):
                 return
-        except (urllib.error.URLError, OSError):
+        except urllib.error.URLError, OSError:
             time.sleep(0.1)
     raise RuntimeError(f"no API server at {server} after {READY_WITHIN_S} s")

@@ -4,9 +4,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable
-from typing import TypeVar
 
-T = TypeVar("T")
 PAUSE_S, LONGEST_PAUSE_S = 0.1, 0.5
 """A long wait looks less often, because each look takes CPU from what it waits for."""
 SLOW_MACHINE = 4
@@ -14,7 +12,7 @@ SLOW_MACHINE = 4
 times as long; a longer bound costs only the test that fails."""
 
 
-def wait_for(look: Callable[[], T | None], *, within_s: float, what: str) -> T:
+def wait_for[T](look: Callable[[], T | None], *, within_s: float, what: str) -> T:
     """Return the first value of `look` that is true, or fail with `what` and the last value.
 
     `within_s` is what a quiet machine may take.

@@ -103,10 +103,10 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          - {runner: ubuntu-24.04, clickhouse: auto, python: "3.11"}
           - {runner: ubuntu-24.04, clickhouse: auto, python: "3.14"}
-          - {runner: ubuntu-24.04, clickhouse: genuine, python: "3.11"}
-          - {runner: ubuntu-24.04-arm, clickhouse: auto, python: "3.11"} # the embedded engine cannot run there
+          - {runner: ubuntu-24.04, clickhouse: auto, python: "3.15"}
+          - {runner: ubuntu-24.04, clickhouse: genuine, python: "3.14"}
+          - {runner: ubuntu-24.04-arm, clickhouse: auto, python: "3.14"} # the embedded engine cannot run there
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 60
     permissions:

@@ -86,7 +86,7 @@ def check(
         raise typer.Exit(EXIT_BAD_USAGE)
 
 
-def read_stack(stack: str | None) -> tuple[Path, "AnyConfig"]:
+def read_stack(stack: str | None) -> tuple[Path, AnyConfig]:
     """The stack file and its configuration. Exits if the file is not valid."""
     from clickhouse_byoc.infra.config import ConfigError, load_file
 

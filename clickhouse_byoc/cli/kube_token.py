@@ -77,7 +77,7 @@ def first_token(kubeconfig: str) -> str | None:
         [user] = json.loads(kubeconfig)["users"]
         command = user["user"]["exec"]
         name, *arguments = command["args"]
-    except (ValueError, KeyError, TypeError):
+    except ValueError, KeyError, TypeError:
         return None
     if (command.get("command"), name) != ("byoc", COMMAND) or command.get("env"):
         return None

@@ -56,11 +56,11 @@ def preflight(
         raise typer.Exit(FAILED)
 
 
-def document(result: "CheckResult") -> dict[str, str]:
+def document(result: CheckResult) -> dict[str, str]:
     return {name: getattr(result, name) for name in FIELDS}
 
 
-def show(results: "Sequence[CheckResult]", *, every: bool) -> None:
+def show(results: Sequence[CheckResult], *, every: bool) -> None:
     from rich import box
     from rich.console import Console
     from rich.table import Table

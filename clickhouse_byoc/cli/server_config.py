@@ -114,7 +114,7 @@ def read_file(word: str) -> tuple[str, bytes]:
     return name, content
 
 
-def follow(configs: "ServerConfigs", name: str, timeout: timedelta | None) -> None:
+def follow(configs: ServerConfigs, name: str, timeout: timedelta | None) -> None:
     from clickhouse_byoc.cli.waiting import progress_lines
 
     for service in configs.services(name):
@@ -125,7 +125,7 @@ def follow(configs: "ServerConfigs", name: str, timeout: timedelta | None) -> No
             say("It will start with its old configuration, and then get new replicas.")
 
 
-def print_config(view: "ConfigView", owner: str) -> None:
+def print_config(view: ConfigView, owner: str) -> None:
     secret = f"Secret {view.files_secret}"
     rows = [
         *(("setting", name, value) for name, value in view.settings.items()),

@@ -62,7 +62,7 @@ def upgrade_plan(
         show(steps, version)
 
 
-def show(steps: "tuple[Step, ...]", version: str) -> None:
+def show(steps: tuple[Step, ...], version: str) -> None:
     from rich import box
     from rich.console import Console
     from rich.table import Table
@@ -83,7 +83,7 @@ def show(steps: "tuple[Step, ...]", version: str) -> None:
         )
 
 
-def ups(steps: "tuple[Step, ...]") -> list[list[str]]:
+def ups(steps: tuple[Step, ...]) -> list[list[str]]:
     """The stack file settings for each `byoc up`, in order."""
     found: list[list[str]] = []
     for version in dict.fromkeys(step.version for step in steps):

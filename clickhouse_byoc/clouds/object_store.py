@@ -2,13 +2,12 @@
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
-from typing import NamedTuple, Protocol, TypeVar
+from typing import NamedTuple, Protocol
 
 from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.contract.backup_plan import Place
 
 READS_AT_ONCE, COPIES_AT_ONCE = 8, 32
-Wanted = TypeVar("Wanted")
 
 
 class Span(NamedTuple):
@@ -80,6 +79,8 @@ def copy_in_parallel(copy: Callable[[File], object], files: Iterable[File]) -> N
         list(threads.map(copy, files))
 
 
-def read_in_parallel(read: Callable[[Wanted], bytes], wanted: Iterable[Wanted]) -> list[bytes]:
+def read_in_parallel[Wanted](
+    read: Callable[[Wanted], bytes], wanted: Iterable[Wanted]
+) -> list[bytes]:
     with ThreadPoolExecutor(READS_AT_ONCE) as threads:
         return list(threads.map(read, wanted))

@@ -14,7 +14,7 @@ from contextlib import contextmanager
 from itertools import groupby, islice
 from operator import itemgetter
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 
 from clickhouse_byoc.collector.errors import CollectorError
 
@@ -24,7 +24,6 @@ HEADER = "byoc collector 1\n"
 MAX_ROWS_IN_MEMORY = 50_000
 ROWS_PER_BLOCK = 256
 KEY = itemgetter(0)
-T = TypeVar("T")
 
 
 @contextmanager
@@ -107,7 +106,7 @@ def tag(rows: Iterable[tuple[Any, ...]], number: int) -> Iterator[tuple[str, int
         yield last, number, row
 
 
-def batches(items: Iterable[T], size: int) -> Iterator[list[T]]:
+def batches[T](items: Iterable[T], size: int) -> Iterator[list[T]]:
     remaining = iter(items)
     while batch := list(islice(remaining, size)):
         yield batch

@@ -326,7 +326,7 @@ class Backup(BackupStatus, BackupSpec, Metadata):
     def all_databases(self) -> tuple[str, ...]:
         return (*self.databases, *self.local_databases)
 
-    def with_missing(self, missing: Iterable[str]) -> "Backup":
+    def with_missing(self, missing: Iterable[str]) -> Backup:
         """Adds entries to what the backup lacks. A finished backup then becomes incomplete."""
         everything = tuple(dict.fromkeys((*self.missing_databases, *missing)))[:MAX_MISSING_ENTRIES]
         found = replace(self, missing_databases=everything)
@@ -336,5 +336,5 @@ class Backup(BackupStatus, BackupSpec, Metadata):
             BackupReason.DATABASES_MISSING, f"not included: {'; '.join(everything)}"
         )
 
-    def because(self, reason: BackupReason, message: str = "") -> "Backup":
+    def because(self, reason: BackupReason, message: str = "") -> Backup:
         return replace(self, reason=reason, message=message)

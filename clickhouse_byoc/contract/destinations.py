@@ -40,7 +40,7 @@ class PortRange:
     """The highest port, which may equal `first`."""
 
     @classmethod
-    def parse(cls, text: int | str) -> "PortRange":
+    def parse(cls, text: int | str) -> PortRange:
         """Parses a text such as 5432 or 9092-9094, or raises ValueError."""
         found = re.fullmatch(r"([0-9]{1,5})(?: *- *([0-9]{1,5}))?", str(text).strip())
         first, last = (int(found[1]), int(found[2] or found[1])) if found else (0, 0)
@@ -85,7 +85,7 @@ class Address:
     port: int
 
     @classmethod
-    def parse(cls, text: str, default_port: int | None = None) -> "Address":
+    def parse(cls, text: str, default_port: int | None = None) -> Address:
         """Parses HOST, HOST:PORT or a URL. The error omits the text, which may hold a password."""
         text = text.strip()
         try:

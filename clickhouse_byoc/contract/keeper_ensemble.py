@@ -87,14 +87,14 @@ class Ensemble:
         wanted = frozenset(among)
         return tuple(m.number for m in self.members if m.standing in wanted)
 
-    def with_one(self, changed: Member) -> "Ensemble":
+    def with_one(self, changed: Member) -> Ensemble:
         others = (m for m in self.members if m.number != changed.number)
         return Ensemble(members=tuple(sorted((*others, changed), key=lambda m: m.number)))
 
-    def without_member(self, number: int) -> "Ensemble":
+    def without_member(self, number: int) -> Ensemble:
         return Ensemble(members=tuple(m for m in self.members if m.number != number))
 
-    def all_as(self, standing: Standing, now: datetime) -> "Ensemble":
+    def all_as(self, standing: Standing, now: datetime) -> Ensemble:
         changed = (replace(m, standing=standing, since=now) for m in self.members)
         return Ensemble(members=tuple(changed))
 

@@ -236,7 +236,7 @@ class Service(ServiceSpec, Metadata):
         return f"{self.warehouse}-{self.name}"
 
     @property
-    def without_tls_if_deleted(self) -> "Service":
+    def without_tls_if_deleted(self) -> Service:
         """Replicas of a service that is being deleted run without TLS: there are no clients, and
         the certificate may already be gone."""
         return replace(self, tls=None) if self.deleting else self

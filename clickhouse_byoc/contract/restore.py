@@ -222,14 +222,14 @@ class Restore:
     def had_failure(self) -> bool:
         return bool(self.first_error or self.batch or self.differing or self.handovers)
 
-    def with_differing(self, findings: Iterable[str]) -> "Restore":
+    def with_differing(self, findings: Iterable[str]) -> Restore:
         """Each finding begins with the name of its object. The first one about an object stays."""
         by_name: dict[str, str] = {}
         for text in (*self.differing, *findings):
             by_name.setdefault(text.partition(": ")[0], text)
         return replace(self, differing=tuple(by_name.values()))
 
-    def because(self, reason: RestoreReason, message: str = "") -> "Restore":
+    def because(self, reason: RestoreReason, message: str = "") -> Restore:
         return replace(self, reason=reason, message=message)
 
 

@@ -53,7 +53,7 @@ class Held:
         datetime | None, Field("That time for the replicas, if an earlier request set them.")
     ] = None
 
-    def at(self, now: datetime) -> "Held":
+    def at(self, now: datetime) -> Held:
         """Returns the requests that still hold."""
         if self.until is None:
             return FREE

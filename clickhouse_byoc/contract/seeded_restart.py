@@ -26,5 +26,5 @@ class SeededRestart:
 def seeded_restart_from(annotations: Mapping[str, str]) -> SeededRestart | None:
     try:
         return SeededRestart(**json.loads(annotations[SEEDED_RESTART]))
-    except (KeyError, TypeError, ValueError):
+    except KeyError, TypeError, ValueError:
         return None

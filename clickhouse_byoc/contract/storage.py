@@ -75,7 +75,7 @@ class StorageReport:
         """The bytes in use beyond one copy, which `byoc warehouse consolidate` frees."""
         return max(self.stored_bytes - self.garbage_bytes - self.data_bytes, 0)
 
-    def after(self, sweep: Sweep) -> "StorageReport":
+    def after(self, sweep: Sweep) -> StorageReport:
         return replace(
             self,
             stored_bytes=self.stored_bytes - sweep.size_bytes,

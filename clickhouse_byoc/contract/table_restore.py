@@ -67,7 +67,7 @@ def parse_request(text: str) -> TableRequest | None:
             if each.name in given
         }
         found = TableRequest(**values)
-    except (ValueError, TypeError):
+    except ValueError, TypeError:
         return None
     return found if found.id.isalnum() and found.id.isascii() else None
 
@@ -149,16 +149,16 @@ class TableRestore:
         others = {*self.later, *self.finished}
         return [name for name in names if name not in others]
 
-    def without(self, name: str, reason: str) -> "TableRestore":
+    def without(self, name: str, reason: str) -> TableRestore:
         """Only the first objects keep their reason, because an object's size is limited."""
         shown = reason if len(self.missing) < MAX_MISSING_ENTRIES else "it has failed too"
         missing = (*self.missing, MissingObject(name=name, reason=shown))
         return replace(self, finished=(*self.finished, name), missing=missing)
 
-    def in_next_round(self, message: str = "") -> "TableRestore":
+    def in_next_round(self, message: str = "") -> TableRestore:
         return replace(self, attempt=self.attempt + 1, read_bytes=0).at(Step.PREPARING, message)
 
-    def at(self, step: Step, message: str = "") -> "TableRestore":
+    def at(self, step: Step, message: str = "") -> TableRestore:
         return replace(self, step=step, message=message, statement_sent=False)
 
 

@@ -3,19 +3,16 @@
 import logging
 from collections.abc import Callable, Iterable
 from functools import wraps
-from typing import TypeVar
 
 from clickhouse_byoc.contract.documents import ReadOnlyDocument
 from clickhouse_byoc.errors import UnreadableObjectError
 
-T = TypeVar("T")
-D = TypeVar("D", bound=ReadOnlyDocument)
 log = logging.getLogger(__name__)
 
 PARSE_ERRORS = (KeyError, ValueError, TypeError, AttributeError)
 
 
-def parser(parse: Callable[[ReadOnlyDocument], T]) -> Callable[[ReadOnlyDocument], T]:
+def parser[T](parse: Callable[[ReadOnlyDocument], T]) -> Callable[[ReadOnlyDocument], T]:
     """Makes `parse` raise UnreadableObjectError, which names the object and the fault."""
 
     @wraps(parse)
@@ -33,7 +30,9 @@ def parser(parse: Callable[[ReadOnlyDocument], T]) -> Callable[[ReadOnlyDocument
     return parse_or_explain
 
 
-def parse_readable(parse: Callable[[D], T], documents: Iterable[D]) -> list[T]:
+def parse_readable[D: ReadOnlyDocument, T](
+    parse: Callable[[D], T], documents: Iterable[D]
+) -> list[T]:
     """Logs an unreadable object and leaves it out of a listing. A check that protects data must not
     use this, because it would take the object for absent."""
     found = []

@@ -1,15 +1,11 @@
 """Cache for pure functions that render configuration, which would be half of a routine pass."""
 
 from collections.abc import Callable
-from typing import Generic, ParamSpec, TypeVar
 
 from clickhouse_byoc.controller.kubernetes.parsed_objects import MAX_CACHE_ENTRIES
 
-P = ParamSpec("P")
-T = TypeVar("T")
 
-
-class LastResults(Generic[P, T]):
+class LastResults[**P, T]:
     """Keeps one result for each object, while the arguments are equal. Callers must not modify
     it."""
 

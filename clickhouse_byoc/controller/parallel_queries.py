@@ -16,7 +16,7 @@ class MapFunction(Protocol):
     def __call__(self, question: Callable[[A], B], of: Iterable[A], /) -> list[B]: ...
 
 
-def map_sequentially(question: Callable[[A], B], of: Iterable[A], /) -> list[B]:
+def map_sequentially[A, B](question: Callable[[A], B], of: Iterable[A], /) -> list[B]:
     return [question(one) for one in of]
 
 

@@ -5,10 +5,8 @@ from collections import OrderedDict
 from collections.abc import Hashable
 from datetime import timedelta
 from enum import StrEnum
-from typing import Generic, TypeVar
 
 MIN_RETRY_DELAY, MAX_RETRY_DELAY = timedelta(seconds=1), timedelta(seconds=60)
-T = TypeVar("T", bound=Hashable)
 
 
 class Lane(StrEnum):
@@ -22,7 +20,7 @@ class Lane(StrEnum):
     """Nothing is known to have changed."""
 
 
-class WorkQueue(Generic[T]):
+class WorkQueue[T: Hashable]:
     """An item can wait in several lanes, and leaves all when one takes it. An item that is added
     while it is being processed is processed again afterwards."""
 

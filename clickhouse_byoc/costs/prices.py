@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from datetime import date
 from pathlib import Path
-from typing import TypeVar
 
 import yaml
 from pydantic import BaseModel, ConfigDict, Field, ValidationError
@@ -69,9 +68,6 @@ class CloudRates(Rates):
         return usd
 
 
-AnyRates = TypeVar("AnyRates", bound=CloudRates)
-
-
 class CloudPrices(CloudRates):
     as_of: date
     region: str
@@ -103,7 +99,7 @@ def read_prices(file: Path | None = None) -> Prices:
     return own.model_copy(update={"clouds": clouds})
 
 
-def with_absent_rates(rates: AnyRates, fallback: CloudRates) -> AnyRates:
+def with_absent_rates[AnyRates: CloudRates](rates: AnyRates, fallback: CloudRates) -> AnyRates:
     absent = (name for name in LISTED_IF_ABSENT if name not in rates.model_fields_set)
     return rates.model_copy(update={name: getattr(fallback, name) for name in absent})
 

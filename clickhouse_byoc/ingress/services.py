@@ -5,7 +5,6 @@ from __future__ import annotations
 import threading
 from dataclasses import replace
 from datetime import timedelta
-from typing import TypeVar
 
 import httpx
 
@@ -26,7 +25,6 @@ from clickhouse_byoc.warehouses.manifests.service import ACTIVATOR_SELECTOR, CLO
 
 OURS, KUBERNETES = "our Service", "Service"
 HEADLESS = "None"
-T = TypeVar("T")
 
 
 class Services:
@@ -126,7 +124,7 @@ class Services:
         )
 
 
-def change_entry(entries: dict[str, T], name: str, value: T | None) -> bool:
+def change_entry[T](entries: dict[str, T], name: str, value: T | None) -> bool:
     """Removes the entry if `value` is None. Returns whether anything changed."""
     if entries.get(name) == value:
         return False

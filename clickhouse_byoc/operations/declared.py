@@ -66,14 +66,6 @@ def find_objects(
     return list(filter(None, found))
 
 
-def find_objects(
-    cluster: Cluster, namespace: str, names: Iterable[tuple[str, str]]
-) -> list[Document]:
-    """Returns the objects that exist, given kinds and names. The role for plans may not list."""
-    found = (cluster.find(KINDS[kind], name, namespace) for kind, name in names if kind in KINDS)
-    return list(filter(None, found))
-
-
 def plan_reapplication(documents: Sequence[Document]) -> list[Reapplication]:
     pairs = ((live, reapply(live)) for live in documents if find_drift(live))
     return [

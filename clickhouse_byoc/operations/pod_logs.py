@@ -10,7 +10,6 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import timedelta
 from heapq import merge
-from typing import TypeVar
 
 from clickhouse_byoc.contract.documents import UNKNOWN, Document
 from clickhouse_byoc.contract.log_levels import NAMED_LEVEL, SHORT
@@ -19,7 +18,6 @@ from clickhouse_byoc.operations.cluster import POD, Cluster
 from clickhouse_byoc.operations.services.view import ServiceView
 
 CONTAINER_ANNOTATION = "kubectl.kubernetes.io/default-container"
-Item = TypeVar("Item")
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -105,7 +103,7 @@ def timed_lines(
             yield found
 
 
-def merge_streams(streams: Sequence[Iterator[Item]]) -> Iterator[Item]:
+def merge_streams[Item](streams: Sequence[Iterator[Item]]) -> Iterator[Item]:
     """Yields items as they arrive until every stream has ended."""
     items: queue.SimpleQueue[tuple[Item] | Exception | None] = queue.SimpleQueue()
 

@@ -5,7 +5,6 @@ from __future__ import annotations
 import time
 from collections.abc import Callable
 from datetime import timedelta
-from typing import TypeVar
 
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.errors import InterruptedWaitError, OperationError, UnreachableError
@@ -17,7 +16,6 @@ SILENCE_TIMEOUT_S = 60.0
 PROGRESS_TIMEOUT = timedelta(minutes=30)
 """The wait for a change of replicas if the caller sets no timeout. A copy can take days."""
 
-View = TypeVar("View")
 Progress = Callable[[str, float], None]
 """Receives the current state as text and the seconds since the start."""
 
@@ -26,7 +24,7 @@ def no_progress(state: str, spent_s: float) -> None:
     """Ignores the progress, for callers that do not show it."""
 
 
-def wait_until(
+def wait_until[View](
     cluster: Cluster,
     kind: Kind,
     name: str,
@@ -85,7 +83,7 @@ def still_waiting(kind: Kind, name: str, state: str, why: str) -> InterruptedWai
     )
 
 
-def require_existing(view: View | None, kind: Kind, name: str) -> View:
+def require_existing[View](view: View | None, kind: Kind, name: str) -> View:
     if view is None:
         raise OperationError(f"{kind.name} {name} was deleted while the change was in progress.")
     return view

@@ -44,7 +44,7 @@ class Catalog:
         latest = {uuid: self.name_of(uuid, name) for uuid, name in names.items()}
         return {uuid: name for uuid, name in latest.items() if name is not None}
 
-    def with_changes(self, made: DatabaseChanges) -> "Catalog":
+    def with_changes(self, made: DatabaseChanges) -> Catalog:
         revision = self.revision + 1
         new = {uuid: Change(name=name, revision=revision) for uuid, name in made}
         ordered = sorted({**self.changes, **new}.items(), key=lambda item: item[1].revision)

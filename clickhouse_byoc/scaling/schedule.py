@@ -106,7 +106,7 @@ def entry_problems(entry: Entry) -> Iterator[str]:
         yield f"{entry.name!r} has a lower bound above its upper bound."
     try:
         ZoneInfo(entry.zone)
-    except (KeyError, ValueError, OSError):
+    except KeyError, ValueError, OSError:
         yield (
             f"{entry.name!r} has the time zone {entry.zone!r}, which is not a valid IANA time zone."
         )

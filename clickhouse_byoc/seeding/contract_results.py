@@ -112,5 +112,5 @@ def result_from(text: str) -> Result | None:
     try:
         entry = json.loads(text)
         return Result(finding=Finding(entry["result"]), at=parse_timestamp(entry["at"]))
-    except (ValueError, KeyError, TypeError, AttributeError):
+    except ValueError, KeyError, TypeError, AttributeError:
         return None

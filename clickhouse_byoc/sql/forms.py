@@ -158,7 +158,7 @@ def require_grant(grants: bytes) -> Steps[None]:
         raise failure(ACCESS_DENIED, f"Not enough privileges. {needed} (ACCESS_DENIED)")
 
 
-def run_steps(steps: Steps[Result], send: Callable[[Form], Reply]) -> Result:
+def run_steps[Result](steps: Steps[Result], send: Callable[[Form], Reply]) -> Result:
     try:
         form = next(steps)
         while True:

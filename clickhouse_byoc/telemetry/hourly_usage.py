@@ -22,7 +22,7 @@ class Allocation:
     memory_bytes: int = 0
     replicas: int = 0
 
-    def plus(self, other: "Allocation") -> "Allocation":
+    def plus(self, other: Allocation) -> Allocation:
         return Allocation(
             cpu_millicores=self.cpu_millicores + other.cpu_millicores,
             memory_bytes=self.memory_bytes + other.memory_bytes,
@@ -36,7 +36,7 @@ class Usage:
     memory_gib_seconds: float = 0.0
     replica_seconds: float = 0.0
 
-    def plus(self, allocation: Allocation, lasting: timedelta) -> "Usage":
+    def plus(self, allocation: Allocation, lasting: timedelta) -> Usage:
         seconds = lasting.total_seconds()
         return Usage(
             cpu_core_seconds=self.cpu_core_seconds + allocation.cpu_millicores / 1000 * seconds,
@@ -59,7 +59,7 @@ class StorageUsage:
     data_gib_seconds: float = 0.0
     backup_gib_seconds: float = 0.0
 
-    def plus(self, stored: StoredBytes, lasting: timedelta) -> "StorageUsage":
+    def plus(self, stored: StoredBytes, lasting: timedelta) -> StorageUsage:
         seconds = lasting.total_seconds()
         return StorageUsage(
             data_gib_seconds=self.data_gib_seconds + stored.data / GIB * seconds,
@@ -84,7 +84,7 @@ class HourlyUsage:
         allocations: Mapping[ServiceName, Allocation],
         stored: Mapping[str, StoredBytes],
         lasting: timedelta,
-    ) -> "HourlyUsage":
+    ) -> HourlyUsage:
         services, warehouses = dict(self.services), dict(self.warehouses)
         for names, allocation in allocations.items():
             services[names] = services.get(names, Usage()).plus(allocation, lasting)

@@ -53,7 +53,7 @@ class KeySpec:
     users: Callable[[Scope], list[Need]]
     """Access that the account's IAM policies do not cover."""
     optional: bool = False
-    reserved: Callable[[Scope], list["Reserved"]] = lambda scope: []
+    reserved: Callable[[Scope], list[Reserved]] = lambda scope: []
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -25,7 +25,7 @@ class PodIdentity:
     agent: str | None
     """Address range of the node agent that gives credentials to pods. Without an agent, pods ask
     the cloud's token service on port 443."""
-    annotations: "Mapping[ServiceAccount, Mapping[str, pulumi.Input[str]]]" = field(
+    annotations: Mapping[ServiceAccount, Mapping[str, pulumi.Input[str]]] = field(
         default_factory=dict
     )
     """These are for clouds in which the service account names the identity of its pods."""
@@ -54,7 +54,7 @@ class StorageClass:
 
     name: str
     provisioner: str
-    parameters: "Mapping[str, pulumi.Input[str]]"
+    parameters: Mapping[str, pulumi.Input[str]]
     performance: Mapping[str, str] = field(default_factory=dict)
     """More parameters for faster classes, with {mib_s} and {iops} in their values. Empty if the
     throughput of a volume follows from its size."""
@@ -62,7 +62,7 @@ class StorageClass:
     """Parameters that an existing class keeps as they are, because a change would replace it."""
 
     @property
-    def faster(self) -> "dict[int, StorageClass]":
+    def faster(self) -> dict[int, StorageClass]:
         """Returns the faster storage classes, keyed by throughput in MiB/s."""
         return {
             mib_s: StorageClass(
@@ -83,8 +83,8 @@ class StorageClass:
 class LoadBalancers:
     """Service annotations that create a load balancer, for the controller in use."""
 
-    public: "Mapping[str, pulumi.Input[str]]"
-    private: "Mapping[str, pulumi.Input[str]]"
+    public: Mapping[str, pulumi.Input[str]]
+    private: Mapping[str, pulumi.Input[str]]
     offered: Mapping[str, str] = field(default_factory=dict)
     """The annotations of a load balancer that an endpoint service also offers to other networks."""
     proxy_protocol_from: tuple[str, ...] = ()
@@ -99,7 +99,7 @@ class OwnSecret:
 
     name: str
     namespaces: tuple[Namespace, ...]
-    texts: "Mapping[str, pulumi.Input[str]]"
+    texts: Mapping[str, pulumi.Input[str]]
     type: str = "Opaque"
 
 
@@ -135,7 +135,7 @@ class Cloud:
     pod_network: PodNetwork = field(default_factory=PodNetwork)
     storage_type: StorageType = StorageType.S3
     guest: Guest | None = None
-    owner_tags: "pulumi.Output[dict[str, str]] | None" = None
+    owner_tags: pulumi.Output[dict[str, str]] | None = None
     """Tags that the controller adds to existing volumes and load balancers."""
 
 
@@ -154,13 +154,13 @@ class ObjectStore:
 
     type: str
     """Name of the bucket type in Thanos."""
-    bucket: "pulumi.Input[str] | None"
+    bucket: pulumi.Input[str] | None
     """The value is None for a type that names its bucket in `settings`."""
     settings: Mapping[str, Any]
     """They may hold outputs."""
     environment: Mapping[str, str] = field(default_factory=dict)
     """Variables of the containers that use the bucket."""
-    restarts_with: "tuple[pulumi.Input[str], ...]" = ()
+    restarts_with: tuple[pulumi.Input[str], ...] = ()
     """Keys that Thanos reads only at its start."""
 
 
@@ -169,8 +169,8 @@ class KeyService:
     """The key that encrypts the data keys of encrypted warehouses, and the identity that
     decrypts them."""
 
-    key: "pulumi.Input[str]"
-    opener: "pulumi.Input[str]"
+    key: pulumi.Input[str]
+    opener: pulumi.Input[str]
     """An identity whose only permission is to decrypt data keys."""
 
 

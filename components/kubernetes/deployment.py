@@ -92,7 +92,7 @@ class Deployment:
         """The range of pods, if network policies do not match pods by their address."""
         return None if self.cloud.pod_network.matches_by_address else self.addresses.pod_cidr
 
-    def identity_annotations(self, account: ServiceAccount) -> "Mapping[str, pulumi.Input[str]]":
+    def identity_annotations(self, account: ServiceAccount) -> Mapping[str, pulumi.Input[str]]:
         return self.cloud.pod_identity.annotations.get(account, {})
 
     def identity_labels(self, account: ServiceAccount) -> dict[str, str]:

@@ -48,7 +48,7 @@ class AlertEmailConfig(Section):
     )
 
 
-def check_alert_email(config: "AnyConfig") -> Iterator[Finding]:
+def check_alert_email(config: AnyConfig) -> Iterator[Finding]:
     email, password = config.monitoring.alert_email, config.monitoring.alert_email_password
     user = email.user if email is not None else None
     if user is not None and password is None:

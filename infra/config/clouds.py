@@ -1,7 +1,7 @@
 """The models of all clouds: which one a document follows, and which keys only some of them have."""
 
 from collections.abc import Callable, Iterator, Mapping
-from typing import Any, NamedTuple, TypeAlias
+from typing import Any, NamedTuple
 
 from clickhouse_byoc.common.clouds import CloudPart, import_cloud
 from clickhouse_byoc.infra.config.azure.stack import AzureStackConfig
@@ -11,9 +11,9 @@ from clickhouse_byoc.infra.config.model_fields import Path, field_at
 from clickhouse_byoc.infra.config.section import Finding, Section
 from clickhouse_byoc.infra.config.stack import AwsStackConfig, Cloud
 
-CloudConfig: TypeAlias = AwsStackConfig | GcpStackConfig | AzureStackConfig
+type CloudConfig = AwsStackConfig | GcpStackConfig | AzureStackConfig
 """The configuration of a deployment that creates its own cluster."""
-AnyConfig: TypeAlias = CloudConfig | KubernetesStackConfig
+type AnyConfig = CloudConfig | KubernetesStackConfig
 Check = Callable[[Any], Iterator[Finding]]
 
 

@@ -68,7 +68,7 @@ class DestinationConfig(Section):
     )
 
 
-def destinations_of(config: "AnyConfig") -> tuple[Destination, ...]:
+def destinations_of(config: AnyConfig) -> tuple[Destination, ...]:
     return tuple(
         Destination(
             name=each.name,
@@ -79,9 +79,7 @@ def destinations_of(config: "AnyConfig") -> tuple[Destination, ...]:
     )
 
 
-def destinations_in(
-    networks: Sequence[IPv4Network], config: "AnyConfig"
-) -> tuple[Destination, ...]:
+def destinations_in(networks: Sequence[IPv4Network], config: AnyConfig) -> tuple[Destination, ...]:
     """Returns the parts of destinations that are in these networks. An entry for the whole internet
     is not meant for a peer."""
     found = []
@@ -97,7 +95,7 @@ def destinations_in(
     return tuple(found)
 
 
-def check_destinations(config: "AnyConfig") -> Iterator[Finding]:
+def check_destinations(config: AnyConfig) -> Iterator[Finding]:
     destinations = destinations_of(config)
     names = [each.name for each in destinations]
     for index, destination in enumerate(destinations):

@@ -34,7 +34,7 @@ class LogsConfig(Section):
     events: bool = Field(True, description="Also store Kubernetes events")
 
 
-def check_logs(config: "AnyConfig") -> Iterator[Finding]:
+def check_logs(config: AnyConfig) -> Iterator[Finding]:
     if not config.monitoring.logs.enabled:
         return
     switch = ("monitoring", "logs", "enabled")

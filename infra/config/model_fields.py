@@ -45,6 +45,6 @@ def value_at(document: Any, path: Path) -> Any:
     for part in path:
         try:
             value = value[part]
-        except (KeyError, IndexError, TypeError):
+        except KeyError, IndexError, TypeError:
             return None
     return value

@@ -139,7 +139,7 @@ class MonitoringConfig(CloudMonitoringConfig):
     )
 
 
-def check_long_term(config: "AnyConfig") -> Iterator[Finding]:
+def check_long_term(config: AnyConfig) -> Iterator[Finding]:
     monitoring, metrics_days = config.monitoring, config.retention.metrics_days
     full_days, path = monitoring.full_resolution_days, ("monitoring", "fullResolutionDays")
     if full_days is None:
@@ -160,7 +160,7 @@ def check_long_term(config: "AnyConfig") -> Iterator[Finding]:
         )
 
 
-def check_scrape_tokens(config: "AnyConfig") -> Iterator[Finding]:
+def check_scrape_tokens(config: AnyConfig) -> Iterator[Finding]:
     if config.monitoring.scrape_tokens is None:
         return
     path = ("monitoring", "scrapeTokens")
@@ -176,7 +176,7 @@ def check_scrape_tokens(config: "AnyConfig") -> Iterator[Finding]:
         )
 
 
-def check_telemetry(config: "AwsStackConfig") -> Iterator[Finding]:
+def check_telemetry(config: AwsStackConfig) -> Iterator[Finding]:
     """The permissions of the pods allow them to assume only these roles of the operator."""
     monitoring, operator = config.monitoring, config.access.operator_account
     for name, role_arn, suffix in (

@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from clickhouse_byoc.infra.config.clouds import AnyConfig
 
 
-def check_pipes(config: "AnyConfig") -> Iterator[Finding]:
+def check_pipes(config: AnyConfig) -> Iterator[Finding]:
     names: set[str] = set()
     for index, warehouse in enumerate(config.warehouses):
         for position, service in enumerate(warehouse.services):

@@ -91,7 +91,7 @@ class JobsConfig(Section):
         return f"gh api {path} --jq .sub_claim_prefix"
 
 
-def check_pipelines(config: "CloudConfig") -> Iterator[Finding]:
+def check_pipelines(config: CloudConfig) -> Iterator[Finding]:
     """The onboarding stack creates the pipeline roles, so that a pipeline cannot change them."""
     if config.pipelines is not None and not config.is_onboarding:
         yield Finding(
@@ -119,7 +119,7 @@ def check_ids(jobs: JobsConfig) -> Iterator[Finding]:
             )
 
 
-def pipeline_notes(config: "AnyConfig") -> Iterator[str]:
+def pipeline_notes(config: AnyConfig) -> Iterator[str]:
     """Only GitHub knows which subject format a repository uses. Enterprise Server never has the
     IDs."""
     jobs = getattr(config, "pipelines", None)  # an existing cluster has no onboarding

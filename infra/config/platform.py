@@ -170,7 +170,7 @@ class EndpointsConfig(CloudEndpointsConfig):
     )
 
 
-def check_images(config: "AnyConfig") -> Iterator[Finding]:
+def check_images(config: AnyConfig) -> Iterator[Finding]:
     known = [image.value for image in ImageName]
     for name, reference in config.platform.images.items():
         path = ("platform", "images", name)
@@ -186,7 +186,7 @@ def check_images(config: "AnyConfig") -> Iterator[Finding]:
 ZONE = ("hostedZoneId", "Set it to the Route 53 zone of the domain")
 
 
-def check_endpoints(config: "AwsStackConfig") -> Iterator[Finding]:
+def check_endpoints(config: AwsStackConfig) -> Iterator[Finding]:
     return endpoint_findings(config.endpoints, ZONE)
 
 

@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from clickhouse_byoc.infra.config.clouds import CloudConfig
 
 
-def replica_sizes(config: "CloudConfig") -> Iterator[tuple[tuple[str | int, ...], int]]:
+def replica_sizes(config: CloudConfig) -> Iterator[tuple[tuple[str | int, ...], int]]:
     """Yields the keys that set the memory of a replica, with their values."""
     if config.monitoring.logs.enabled:
         yield ("monitoring", "logs", "memoryGib"), config.monitoring.logs.memory_gib
@@ -25,7 +25,7 @@ def replica_sizes(config: "CloudConfig") -> Iterator[tuple[tuple[str | int, ...]
             yield (*path, "maxMemoryGib"), service.max_memory_gib or 0
 
 
-def replica_findings(config: "CloudConfig", room: Room, types: str) -> Iterator[Finding]:
+def replica_findings(config: CloudConfig, room: Room, types: str) -> Iterator[Finding]:
     """`types` is the cloud's word for the sizes of nodes."""
     if not any(pool.purpose is PoolPurpose.WORKLOAD for pool in config.cluster.node_pools):
         return  # reported with the pools
@@ -35,7 +35,7 @@ def replica_findings(config: "CloudConfig", room: Room, types: str) -> Iterator[
             yield Finding(path, problem, remedy(room, types), also=(("cluster", "nodePools"),))
 
 
-def replica_notes(config: "CloudConfig", room: Room) -> Iterator[str]:
+def replica_notes(config: CloudConfig, room: Room) -> Iterator[str]:
     for path, gib in replica_sizes(config):
         if room.fits < gib <= room.accepted:
             key = "".join(f"[{each}]" if isinstance(each, int) else f".{each}" for each in path)

@@ -125,7 +125,7 @@ def check_onboarding(config: AwsStackConfig) -> Iterator[Finding]:
     return onboarding_findings(config, IN_ONBOARDING)
 
 
-def onboarding_findings(config: "CloudConfig", used: frozenset[str]) -> Iterator[Finding]:
+def onboarding_findings(config: CloudConfig, used: frozenset[str]) -> Iterator[Finding]:
     if not config.is_onboarding:
         return
     for section in sorted(config.model_fields_set - used):

@@ -130,7 +130,7 @@ class TailscaleConfig(Section):
         return () if self.login_server and (key or "").startswith(HEADSCALE_PREFIX) else self.tags
 
 
-def check_tailscale(config: "AnyConfig") -> Iterator[Finding]:
+def check_tailscale(config: AnyConfig) -> Iterator[Finding]:
     tailscale = config.tailscale
     forms = {
         "authKey": tailscale.auth_key,

@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from clickhouse_byoc.infra.config.clouds import AnyConfig
 
 
-def check_warehouses(config: "AnyConfig") -> Iterator[Finding]:
+def check_warehouses(config: AnyConfig) -> Iterator[Finding]:
     names: set[str] = set()
     service_names: set[str] = set()
     for index, warehouse in enumerate(config.warehouses):
@@ -94,7 +94,7 @@ def _check_storage(warehouse: WarehouseConfig, path: tuple[str | int, ...]) -> I
         )
 
 
-def _check_tls_names(config: "AnyConfig") -> Iterator[Finding]:
+def _check_tls_names(config: AnyConfig) -> Iterator[Finding]:
     """Clients wake a sleeping service by its host name, so each name must be unique."""
     claimed: set[str] = set()
     for index, warehouse in enumerate(config.warehouses):

@@ -37,6 +37,6 @@ def text_at(value: Any, *path: str | int) -> str | None:
     for part in path:
         try:
             value = value[part]
-        except (KeyError, IndexError, TypeError):
+        except KeyError, IndexError, TypeError:
             return None
     return value if isinstance(value, str) and value else None

@@ -2,7 +2,7 @@
 # `byoc image build` makes the same one without a container engine. With one, in the project's folder:
 #   docker buildx build --file infra/images/Dockerfile --platform linux/amd64,linux/arm64 .
 # For Google Cloud, add `--build-arg CLOUD=gcp`; for Azure, `CLOUD=azure`.
-ARG BASE=docker.io/library/python:3.11.18-slim-bookworm@sha256:a83ba18aef0f865b1a4a611c2cf460fe446f2795673bbb9fe43be570439e3b39
+ARG BASE=docker.io/library/python:3.14.8-slim-trixie@sha256:a2b82f3c48559aa0a8446d9af49826b6e2b2016f4cd2afabfe6013ec53729170
 
 # Nothing is run for another processor: its wheels are unpacked, its bytecode is the same.
 FROM --platform=$BUILDPLATFORM ${BASE} AS contents
@@ -16,7 +16,7 @@ COPY control control
 RUN python -m clickhouse_byoc.infra.images.contents /app --cloud ${CLOUD} --architecture ${TARGETARCH} --shown-at /app
 # The base has no bytecode for the standard library.
 RUN library=$(python -c 'import sysconfig; print(sysconfig.get_path("stdlib"))') \
- && python -m compileall -q -f --invalidation-mode unchecked-hash -x '/(ensurepip|idlelib|lib2to3|site-packages|tkinter|turtledemo)/' "$library" \
+ && python -m compileall -q -f --invalidation-mode unchecked-hash -x '/(ensurepip|idlelib|site-packages|tkinter|turtledemo)/' "$library" \
  && mkdir /bytecode && find "$library" -name '*.pyc' -not -path '*/site-packages/*' -exec cp --parents -t /bytecode {} +
 
 FROM ${BASE}

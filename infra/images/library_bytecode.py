@@ -9,7 +9,7 @@ from clickhouse_byoc.infra.images.contents import compile_all
 
 LIBRARY = "usr/local/lib/python{version}"
 """Its folder in the official images."""
-UNNEEDED = frozenset({"ensurepip", "idlelib", "lib2to3", "site-packages", "tkinter", "turtledemo"})
+UNNEEDED = frozenset({"ensurepip", "idlelib", "site-packages", "tkinter", "turtledemo"})
 
 
 def compile_library(layers: Iterable[Path], root: Path, python: str) -> bool:
@@ -19,7 +19,7 @@ def compile_library(layers: Iterable[Path], root: Path, python: str) -> bool:
         sources = {
             name: text for each in layers for name, text in read_sources(each, place).items()
         }
-    except tarfile.ReadError:  # a compression that Python does not know, such as zstd
+    except tarfile.ReadError:  # a compression that Python does not know
         return False
     for name, text in sources.items():
         (root / name).parent.mkdir(parents=True, exist_ok=True)

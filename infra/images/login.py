@@ -58,7 +58,7 @@ def stored_login(file: Path, names: Sequence[str], env: Mapping[str, str]) -> Lo
         if not helper:
             pairs = (entries.get(name, {}).get("auth") for name in names)
             return next((decode_login(pair) for pair in pairs if pair), None)
-    except (FileNotFoundError, NotADirectoryError):
+    except FileNotFoundError, NotADirectoryError:
         return None
     except (OSError, ValueError, AttributeError, TypeError) as error:
         raise ImageError(f"cannot read the logins in {file}: {error}") from error
@@ -93,7 +93,7 @@ def from_helper(helper: str, name: str, file: Path, env: Mapping[str, str]) -> L
     try:
         found = json.loads(answer.stdout)
         return Login(found["Username"], found["Secret"]) if found["Secret"] else None
-    except (ValueError, KeyError, TypeError):
+    except ValueError, KeyError, TypeError:
         raise ImageError(f"{failure}: its answer lacks Username and Secret") from None
 
 

@@ -181,5 +181,5 @@ def reason(error: requests.RequestException) -> str:
     """The registry's error message, if it has one."""
     try:
         return "; ".join(str(each["message"]) for each in error.response.json()["errors"])  # type: ignore[union-attr]
-    except (AttributeError, ValueError, KeyError, TypeError):
+    except AttributeError, ValueError, KeyError, TypeError:
         return " ".join(str(error).split()) or type(error).__name__

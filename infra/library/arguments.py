@@ -57,7 +57,7 @@ class Arguments:
             config = with_value(config, path, output)
         return config
 
-    async def resolve(self) -> "Arguments":
+    async def resolve(self) -> Arguments:
         """Waits for the Outputs. Those that a preview does not know keep their stand-ins."""
         document, unknown, secrets = self.document, {}, []
         for path, output in self.outputs.items():

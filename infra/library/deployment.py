@@ -152,6 +152,6 @@ def warn_of_provider_settings(source: str, cloud: Cloud) -> None:
 def given_provider(package: str, opts: pulumi.ResourceOptions) -> pulumi.ProviderResource | None:
     """Returns the user's provider for a package, from the options or else from the parent."""
     listed = opts.providers.values() if isinstance(opts.providers, Mapping) else opts.providers
-    inherited = opts.parent and opts.parent.get_provider(f"{package}:index:Any")
+    inherited = opts.parent.get_provider(f"{package}:index:Any") if opts.parent else None
     candidates = (opts.provider, *(listed or ()), inherited)
     return next((each for each in candidates if each and each.package == package), None)

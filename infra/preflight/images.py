@@ -111,7 +111,7 @@ def check(
     return ok(AREA, name, f"{reference} for {', '.join(architectures)}")
 
 
-def no_answer_result(name: ImageName, error: "ImageError") -> CheckResult:
+def no_answer_result(name: ImageName, error: ImageError) -> CheckResult:
     """Nodes may have a login or a network path that this machine does not have."""
     return unknown(
         AREA, name, str(error), "log in with `docker login`, or make sure that nodes can pull it"

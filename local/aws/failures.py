@@ -40,7 +40,7 @@ def protocol(environ: dict[str, Any], service: str) -> str:
         return "query"
     try:
         return str(get_service_model(service or "s3").metadata["protocol"])
-    except (UnknownServiceError, KeyError, ValueError):
+    except UnknownServiceError, KeyError, ValueError:
         return "json"
 
 

@@ -3,10 +3,10 @@ key is rotated."""
 
 from __future__ import annotations
 
-import json
 from typing import Any
 
 from moto.core.exceptions import JsonRESTError
+from moto.core.responses import ActionResult
 from moto.kms.responses import KmsResponse
 
 DEFAULT_ROTATION_DAYS = 365
@@ -14,19 +14,19 @@ ROTATION_DAYS = range(90, 2561)
 
 
 class LocalKmsResponse(KmsResponse):
-    def enable_key_rotation(self) -> str:
+    def enable_key_rotation(self) -> ActionResult:
         days = self._get_param("RotationPeriodInDays", DEFAULT_ROTATION_DAYS)
         if days not in ROTATION_DAYS:
             raise JsonRESTError("ValidationException", f"{days} is not a valid rotation period.")
-        super().enable_key_rotation()
+        result = super().enable_key_rotation()
         self.named_key().rotation_days = days
-        return "{}"
+        return result
 
-    def get_key_rotation_status(self) -> str:
-        status = json.loads(super().get_key_rotation_status())
-        if status["KeyRotationEnabled"]:
-            status["RotationPeriodInDays"] = self.named_key().rotation_days
-        return json.dumps(status)
+    def get_key_rotation_status(self) -> ActionResult:
+        result, key = super().get_key_rotation_status(), self.named_key()
+        if not key.key_rotation_status:
+            return result
+        return ActionResult({"KeyRotationEnabled": True, "RotationPeriodInDays": key.rotation_days})
 
     def named_key(self) -> Any:
         return self.kms_backend.describe_key(self._get_param("KeyId"))

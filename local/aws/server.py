@@ -12,7 +12,6 @@ from dataclasses import replace
 from pathlib import Path
 
 from clickhouse_byoc.common.garbage_collection import collect_rarely
-from clickhouse_byoc.local.aws.parser_lock import parse_in_one_thread_at_a_time
 
 MOTO_ENVIRONMENT = {
     "MOTO_IAM_LOAD_MANAGED_POLICIES": "true",
@@ -23,7 +22,6 @@ ACCEPT_QUEUE = 128
 
 
 def main() -> None:
-    parse_in_one_thread_at_a_time()
     args = arguments().parse_args()
     logging.basicConfig(level=logging.WARNING, stream=sys.stderr, format="%(asctime)s %(message)s")
     os.environ.update(MOTO_ENVIRONMENT)

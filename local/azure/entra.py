@@ -125,7 +125,7 @@ class Entra:
         signed, _, signature = assertion.rpartition(".")
         try:
             key.verify(decode(signature), signed.encode(), padding.PKCS1v15(), hashes.SHA256())
-        except (InvalidSignature, ValueError):
+        except InvalidSignature, ValueError:
             return False
         return True
 
@@ -170,7 +170,7 @@ def claims_of(token: str) -> Document:
     """Returns the claims without verifying them, or none if the token is not a JWT."""
     try:
         return dict(json.loads(decode(token.split(".")[1])))
-    except (IndexError, TypeError, ValueError):
+    except IndexError, TypeError, ValueError:
         return {}
 
 

@@ -124,7 +124,7 @@ def java_home_on_path(env: Mapping[str, str]) -> Path | None:
             timeout=JAVA_TIMEOUT_S,
             check=False,
         )
-    except (OSError, subprocess.TimeoutExpired):  # the caller uses Debian's package instead
+    except OSError, subprocess.TimeoutExpired:  # the caller uses Debian's package instead
         return None
     found = re.search(r"^\s*java\.home = (.+)$", answer.stderr, re.MULTILINE)
     return Path(found[1]).resolve() if found else None

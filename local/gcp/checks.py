@@ -140,7 +140,7 @@ class Check:
             if isinstance(value, bool):
                 raise ValueError
             number = float(value)
-        except (TypeError, ValueError):
+        except TypeError, ValueError:
             raise self.wrong(where, value, "TYPE_INT32") from None
         if kind == "number":
             return number

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import ctypes
 import os
 import socket
 import subprocess
@@ -13,8 +12,6 @@ from pathlib import Path
 from typing import TypeVar
 
 T = TypeVar("T")
-NEW_NETWORK = 0x40000000
-"""CLONE_NEWNET; Python has these calls itself from 3.12 on."""
 OWN = Path("/proc/thread-self/ns/net")
 
 
@@ -28,7 +25,7 @@ class Network:
 
     @classmethod
     def enter_new(cls) -> Network:
-        call("unshare", NEW_NETWORK)
+        os.unshare(os.CLONE_NEWNET)
         return cls.current()
 
     def new_socket(self) -> socket.socket:
@@ -45,15 +42,8 @@ class Network:
         own."""
 
         def visit() -> T:
-            call("setns", self.descriptor, NEW_NETWORK)
+            os.setns(self.descriptor, os.CLONE_NEWNET)
             return work()
 
         with ThreadPoolExecutor(max_workers=1) as visitor:
             return visitor.submit(visit).result()
-
-
-def call(name: str, *arguments: int) -> None:
-    library = ctypes.CDLL(None, use_errno=True)
-    if getattr(library, name)(*arguments) != 0:
-        number = ctypes.get_errno()
-        raise OSError(number, f"{name}: {os.strerror(number)}")

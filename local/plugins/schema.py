@@ -112,7 +112,7 @@ def as_json(old: Any, new: Any) -> bool:
     """The same JSON document, however it is written."""
     try:
         return bool(json.loads(old) == json.loads(new))
-    except (TypeError, ValueError):
+    except TypeError, ValueError:
         return bool(old == new)
 
 

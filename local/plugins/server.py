@@ -9,7 +9,7 @@ import threading
 import traceback
 from collections.abc import Callable, Iterable
 from datetime import timedelta
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any
 
 import grpc  # type: ignore[import-untyped]
 from google.protobuf import any_pb2, empty_pb2, struct_pb2  # type: ignore[import-untyped]
@@ -43,8 +43,6 @@ KINDS = {
     (Kind.UPDATE, True): provider_pb2.PropertyDiff.UPDATE_REPLACE,
 }
 
-Method = TypeVar("Method", bound=Callable[..., Any])
-
 
 def run_provider(provider: Provider) -> None:
     """Serve the provider to the engine whose address is the last argument."""
@@ -55,7 +53,7 @@ def run_provider(provider: Provider) -> None:
     serve_until_orphaned(server, port)
 
 
-def report_errors(method: Method) -> Method:
+def report_errors[Method: Callable[..., Any]](method: Method) -> Method:
     """Turn what a request raises into an answer that the engine shows as it is written."""
 
     @functools.wraps(method)

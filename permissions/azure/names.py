@@ -108,7 +108,7 @@ class ResourceId(NamedTuple):
     """The names of the resource's parents, followed by its own."""
 
     @classmethod
-    def parse(cls, text: str) -> "ResourceId":
+    def parse(cls, text: str) -> ResourceId:
         parts = text.split("/")
         return cls(parts[2], parts[4], tuple(parts[8::2]))
 

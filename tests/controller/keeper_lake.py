@@ -39,7 +39,7 @@ class Lake(Stage):
         self.world = replace(self.world, recovery=tools)
         self.kube.unready = self.guard
 
-    def copy(self) -> "Lake":
+    def copy(self) -> Lake:
         made = Lake(databases=deepcopy(self.databases))
         made.kube, made.ids = deepcopy(self.kube, {id(self): made}), copy(self.ids)
         made.contents, made.emptied = deepcopy(self.contents), set(self.emptied)
@@ -91,7 +91,7 @@ class Lake(Stage):
     def recovery(self) -> dict[str, Any]:
         return self.status("lake", "Warehouse").get("recovery") or {}
 
-    def reach(self, phase: str) -> "Lake":
+    def reach(self, phase: str) -> Lake:
         self.run(lambda: self.recovery().get("phase") == phase)
         return self
 

@@ -27,7 +27,7 @@ class PodFaker:
         self.stopping = threading.Event()
         self.thread = threading.Thread(target=self.run)
 
-    def __enter__(self) -> "PodFaker":
+    def __enter__(self) -> PodFaker:
         self.client.apply(Node(metadata=ObjectMeta(name=NODE)), field_manager=NODE, force=True)
         self.thread.start()
         return self

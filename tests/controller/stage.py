@@ -49,7 +49,7 @@ class Stage:
     backup_sql: MemoryBackupSql = field(default_factory=lambda: MemoryBackupSql(MemoryStore()))
     data_keys: MemoryKeys = field(default_factory=MemoryKeys)
     access_sql: MemoryAccessSql = field(default_factory=MemoryAccessSql)
-    after_pass: Callable[["Stage"], None] = lambda stage: None
+    after_pass: Callable[[Stage], None] = lambda stage: None
 
     def __post_init__(self) -> None:
         facts = {"deployment": "test", "region": "eu-central-1", "backup_bucket": "backups"}
@@ -59,7 +59,7 @@ class Stage:
         self.ids = iter(range(sys.maxsize))  # itertools.count cannot be copied
         self.restart()
 
-    def copy(self) -> "Stage":
+    def copy(self) -> Stage:
         made = Stage(
             databases=copy.deepcopy(self.databases),
             backup_sql=copy.deepcopy(self.backup_sql),
@@ -88,14 +88,14 @@ class Stage:
             access=access_tools(self.kube, lambda: self.kube.now, self.access_sql),
         )
 
-    def warehouse_with(self, **services: dict[str, Any]) -> "Stage":
+    def warehouse_with(self, **services: dict[str, Any]) -> Stage:
         self.kube.person_makes("Warehouse", "lake", WAREHOUSE)
         for name, spec in services.items():
             self.kube.person_makes("Service", name, spec)
             self.kube.tick()
         return self
 
-    def with_daily_backups(self) -> "Stage":
+    def with_daily_backups(self) -> Stage:
         """States the schedule of earlier releases, with which days pass quickly."""
         daily = {"periodHours": 24, "retentionHours": 24}
         self.kube.person_edits("Warehouse", "lake", {"backup": daily})
@@ -167,7 +167,7 @@ class Stage:
         found = self.kube.stored(f"{GROUP}/{kind}", "clickhouse", {})
         return [document["metadata"]["name"] for document in found]
 
-    def run(self, until: Callable[[], bool], rounds: int = 300) -> "Stage":
+    def run(self, until: Callable[[], bool], rounds: int = 300) -> Stage:
         for _ in range(rounds):
             wait = self.one_round()
             if until():
@@ -176,7 +176,7 @@ class Stage:
         names = [key[2] for key in self.kube.documents if key[0] == f"{GROUP}/Service"]
         raise AssertionError(f"not reached: {[self.status(name) for name in names]}")
 
-    def run_until_running(self, *names: str) -> "Stage":
+    def run_until_running(self, *names: str) -> Stage:
         return self.run(lambda: all(self.is_running(name) for name in names))
 
     def is_running(self, name: str) -> bool:

@@ -12,7 +12,6 @@ import sys
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from pathlib import Path
-from typing import TypeVar
 
 from hypothesis import HealthCheck, Phase, given, seed, settings
 from hypothesis import strategies as st
@@ -31,7 +30,6 @@ from tests.differential.script import (
     parse_script,
 )
 
-T = TypeVar("T")
 COMPARE, SWEEP = Event(action=Action.COMPARE), Event(action=Action.SWEEP)
 SUITE_SEED = 13
 EXAMPLES = 4
@@ -112,7 +110,7 @@ def generate(number: int, mode: Mode) -> list[Step]:
     return steps
 
 
-def example(strategy: st.SearchStrategy[T], number: int) -> T:
+def example[T](strategy: st.SearchStrategy[T], number: int) -> T:
     drawn: list[T] = []
 
     @seed(number)

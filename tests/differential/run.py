@@ -9,7 +9,6 @@ from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field, replace
-from typing import TypeVar
 
 from tests.differential.client import Client, Difference
 from tests.differential.comparison import Ask, differences, read_snapshot
@@ -21,7 +20,6 @@ from tests.differential.script import Action, Event, Statement, Step
 from tests.differential.table_statements import HOLD
 from tests.differential.warehouse import StuckError, Warehouse, comes_true, outcome
 
-T = TypeVar("T")
 CLIENTS_AT_ONCE = 6
 PENDING_S = 15
 """How long a held mutation stays pending in an event that does not end before."""
@@ -239,6 +237,6 @@ class Run:
                 drop_objects(replica.ask, name, EVERYWHERE)
 
 
-def for_each(clients: Sequence[str], work: Callable[[str], T]) -> dict[str, T]:
+def for_each[T](clients: Sequence[str], work: Callable[[str], T]) -> dict[str, T]:
     with ThreadPoolExecutor(CLIENTS_AT_ONCE) as pool:
         return dict(zip(clients, pool.map(work, clients), strict=True))

@@ -6,12 +6,12 @@ import asyncio
 import gc
 import gzip
 import zlib
+from compression import zstd
 from functools import partial
 from tempfile import TemporaryDirectory
 
 import lz4.frame
 import pytest
-import zstandard
 
 from clickhouse_byoc.contract.ingress import IngressFiles
 from clickhouse_byoc.ingress.directory import Replica
@@ -40,7 +40,7 @@ ROOM = 8 << 20
 
 def zstd_stream(text: bytes) -> bytes:
     """Its header does not have the size."""
-    writer = zstandard.ZstdCompressor().compressobj()
+    writer = zstd.ZstdCompressor()
     return writer.compress(text) + writer.flush()
 
 
@@ -49,7 +49,7 @@ def zstd_stream(text: bytes) -> bytes:
     [
         (b"gzip", gzip.compress),
         (b"deflate", zlib.compress),
-        (b"ZSTD", zstandard.compress),
+        (b"ZSTD", zstd.compress),
         (b"zstd", zstd_stream),
         (b"lz4", lz4.frame.compress),
     ],
@@ -69,7 +69,7 @@ def test_the_frames_of_clickhouse_are_read_if_they_are_whole_and_of_limited_size
 
 
 @pytest.mark.parametrize(
-    ("method", "packed"), [(ZSTD, zstandard.compress(TEXT)), (STORED, TEXT)], ids=["zstd", "none"]
+    ("method", "packed"), [(ZSTD, zstd.compress(TEXT)), (STORED, TEXT)], ids=["zstd", "none"]
 )
 def test_a_frame_is_read_only_with_a_known_method_and_its_true_size(method, packed):
     def read(method: int, size: int) -> bytes | None:

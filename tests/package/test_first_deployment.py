@@ -114,7 +114,7 @@ def test_the_page_leads_to_a_query_and_back(
         "./WHEEL": str(wheel),
         "ssh://HOST/PATH.git": checkout.as_uri(),
         "aws sso login\n": "",  # the profile has a key
-        "byoc image build": f"byoc image build --base {base(tmp_path, 'PYTHON_VERSION=3.11.18')}",
+        "byoc image build": f"byoc image build --base {base(tmp_path, 'PYTHON_VERSION=3.14.8')}",
         ECR: address,
         **HERE,
     }

@@ -142,7 +142,7 @@ async def insisting(attempt: Callable[[], Coroutine[Any, Any, str]]) -> str:
     while True:
         try:
             return await attempt()
-        except (OSError, asyncio.IncompleteReadError):
+        except OSError, asyncio.IncompleteReadError:
             await asyncio.sleep(0.2)
 
 

@@ -65,7 +65,7 @@ def answers(stack: Checkout, address: str) -> bool:
 
     try:
         return bool(cell(connect(stack, address), "SELECT 1") == 1)
-    except (Error, OSError):
+    except Error, OSError:
         return False
 
 

@@ -82,7 +82,7 @@ def working_pools(stack: Checkout, rows: int) -> Iterator[dict[str, Pool]]:
         def ask(statement: str) -> str:
             try:
                 answer = client.execute(statement)
-            except (EOFError, ConnectionError):  # closed between the driver's ping and the query
+            except EOFError, ConnectionError:  # closed between the driver's ping and the query
                 answer = client.execute(statement)
             return "".join(row[0] for row in answer)
 
@@ -96,7 +96,7 @@ def working_pools(stack: Checkout, rows: int) -> Iterator[dict[str, Pool]]:
         def ask(statement: str) -> str:
             try:
                 answer = http.post("/", content=statement)
-            except (httpx.ReadError, httpx.RemoteProtocolError):  # closed by the old replica
+            except httpx.ReadError, httpx.RemoteProtocolError:  # closed by the old replica
                 answer = http.post("/", content=statement)
             if answer.status_code == httpx.codes.SERVICE_UNAVAILABLE:  # the same, a moment later
                 answer = http.post("/", content=statement)

@@ -35,7 +35,7 @@ class Connection:
         if self.link is not None:
             try:
                 return self.send(self.link, statement)
-            except (http.client.RemoteDisconnected, ConnectionError):
+            except http.client.RemoteDisconnected, ConnectionError:
                 self.reconnects += 1
                 self.link.close()
         self.link = http.client.HTTPConnection(self.address(), HTTP_PORT, timeout=PATIENCE_S)

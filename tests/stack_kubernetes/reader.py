@@ -88,7 +88,7 @@ def push_image(shell: Shell, project: Project, registry: str) -> None:
     images = json.loads(file.read_text())
     images[f"{registry}/byoc/control"] = images[LOCAL_CONTROL]
     write_atomically(file, json.dumps(images))
-    offline = base(project.folder.parent, "PYTHON_VERSION=3.11.18")
+    offline = base(project.folder.parent, "PYTHON_VERSION=3.14.8")
     here = {"registry.example.com": registry, "image build": f"image build --base {offline}"}
     shell.type(replaced(code_blocks(DEPLOY, "sh")[1], here))
     assert f"{registry}/byoc/control:" in (project.folder / f"Pulumi.{NAME}.yaml").read_text()

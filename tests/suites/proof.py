@@ -61,7 +61,7 @@ def format_table(rows: Sequence[Row]) -> list[str]:
     table = [("suite", "result", "commit", "minutes", "skipped", "engine"), *map(cells, rows)]
     widths = [max(map(len, column)) for column in zip(*table, strict=True)]
     table.insert(1, tuple("-" * width for width in widths))
-    return [f"| {' | '.join(map(str.ljust, line, widths))} |" for line in table]
+    return [f"| {' | '.join(map(str.ljust, line, widths, strict=True))} |" for line in table]
 
 
 def cells(row: Row) -> tuple[str, ...]:

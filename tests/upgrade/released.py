@@ -6,6 +6,7 @@ import json
 import shlex
 import shutil
 import subprocess
+import sys
 from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
@@ -123,7 +124,7 @@ def released(release: Release, folder: Path) -> Checkout:
     """The files of that commit, with the environment installed."""
     extract(release, folder)
     env = shell_env()
-    env.pop("PYTHON", None)  # its kubelet does not run on conda's Python
+    env["PYTHON"] = str(Path(sys.executable).resolve())  # it refuses Python 3.15
     env[DAY] = today().isoformat()  # its EKS would go by the clock
     checkout = Checkout(folder=folder, env=env, cloud=release.cloud)
     text = (folder / release.stack_file).read_text()

@@ -43,7 +43,7 @@ class KeeperWorld:
     now: datetime = START
 
     @staticmethod
-    def settled(count: int) -> "KeeperWorld":
+    def settled(count: int) -> KeeperWorld:
         world = KeeperWorld(wanted=count, recorded=first_members(count, Standing.MEMBER))
         numbers = frozenset(range(1, count + 1))
         world.written, world.listed, world.raft = world.recorded, numbers, numbers
@@ -54,7 +54,7 @@ class KeeperWorld:
         return world
 
     @staticmethod
-    def founding(count: int) -> "KeeperWorld":
+    def founding(count: int) -> KeeperWorld:
         return KeeperWorld(wanted=count, recorded=first_members(count))
 
     # What the controller does

@@ -6,7 +6,7 @@ inputs:
     required: true
   python:
     description: Version of Python
-    default: "3.11"
+    default: "3.14"
 runs:
   using: composite
   steps:
@@ -15,7 +15,7 @@ runs:
         python-version: ${{ inputs.python }}
     - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
       with:
-        go-version: "1.26"
+        go-version: "1.27"
         cache: false
     - uses: actions/cache@cdf6c1fa76f9f475f3d7449005a359c84ca0f306 # v5.0.3
       with:

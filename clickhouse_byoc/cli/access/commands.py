@@ -136,7 +136,7 @@ def restore(stack: StackFileOption = None, yes: YesOption = False) -> None:
     change(stack, Level.ALL, yes=yes)
 
 
-def change(stack: str | None, level: "Level", *, yes: bool) -> None:
+def change(stack: str | None, level: Level, *, yes: bool) -> None:
     from clickhouse_byoc.cli.confirmation import confirm, require_terminal
     from clickhouse_byoc.operations.deployments import operator_access
 

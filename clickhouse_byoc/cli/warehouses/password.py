@@ -110,6 +110,6 @@ def accepts(cluster: Cluster, pod: Document, password: str) -> bool:
             answer = client.get(
                 target.base, params={"query": "SELECT 1"}, headers=target.headers(), timeout=10
             )
-    except (httpx.HTTPError, CliError):  # the caller keeps waiting
+    except httpx.HTTPError, CliError:  # the caller keeps waiting
         return False
     return answer.is_success

@@ -26,22 +26,22 @@ class Aws:
     def servers(self, region: str) -> ServerCloud:
         return s3_servers(region, s3_endpoint(region) if region else "")
 
-    def backup_store(self) -> "ObjectStore":
+    def backup_store(self) -> ObjectStore:
         from clickhouse_byoc.clouds.aws.backup_store import S3Store, s3_client
 
         return S3Store(s3_client)
 
-    def data_bucket(self, name: str, region: str) -> "DataBucket":
+    def data_bucket(self, name: str, region: str) -> DataBucket:
         from clickhouse_byoc.clouds.aws.data_bucket import s3_bucket
 
         return s3_bucket(name, region)
 
-    def data_keys(self, clock: Callable[[], datetime]) -> "DataKeys":
+    def data_keys(self, clock: Callable[[], datetime]) -> DataKeys:
         from clickhouse_byoc.clouds.aws.data_keys import KmsKeys, kms_client
 
         return KmsKeys(kms_client, clock)
 
-    def key_opener(self, region: str, identity: str) -> "KeyOpener":
+    def key_opener(self, region: str, identity: str) -> KeyOpener:
         from clickhouse_byoc.clouds.aws.key_opener import KmsOpener, delegate_client
 
         return KmsOpener(delegate_client(region, identity))
@@ -65,12 +65,12 @@ class Aws:
             elb = boto3.client("elbv2", region_name=region)
         return ensure_tags(ec2, elb, deployment, tags)
 
-    def usage_store(self, bucket: "Destination", prefix: str) -> "UsageStore":
+    def usage_store(self, bucket: Destination, prefix: str) -> UsageStore:
         from clickhouse_byoc.clouds.aws.telemetry import UsageBucket
 
         return UsageBucket(bucket=bucket.name, prefix=prefix, client=client_for("s3", bucket))
 
-    def state_sender(self, queue: "Destination") -> "Send":
+    def state_sender(self, queue: Destination) -> Send:
         from clickhouse_byoc.clouds.aws.telemetry import queue_sender
 
         return queue_sender(queue.name, client_for("sqs", queue))
@@ -81,7 +81,7 @@ ONE_CLIENT_AT_A_TIME = threading.Lock()
 """After a start, all workers ask at once, and each would load its own copy of the SDK's data."""
 
 
-def client_for(service: str, destination: "Destination") -> "Callable[[], object]":
+def client_for(service: str, destination: Destination) -> Callable[[], object]:
     """Creates a client each time, because the credentials of a role expire."""
     from clickhouse_byoc.clouds.aws.telemetry import aws_client
 

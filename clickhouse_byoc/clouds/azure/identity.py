@@ -212,6 +212,6 @@ def refusal(error: HTTPError) -> str:
     """Entra ID's first line has the code AADSTS and the reason; the others have trace IDs."""
     try:
         reason = str(json.load(error)["error_description"]).splitlines()[0]
-    except (KeyError, IndexError, TypeError, ValueError, OSError):
+    except KeyError, IndexError, TypeError, ValueError, OSError:
         reason = str(error.reason)
     return f"{error.code} {reason}"

@@ -25,21 +25,21 @@ class Gcp:
         """The settings are the same in every region."""
         return gcs_servers()
 
-    def backup_store(self) -> "ObjectStore":
+    def backup_store(self) -> ObjectStore:
         from clickhouse_byoc.clouds.gcp.backup_store import GcsStore
         from clickhouse_byoc.clouds.gcp.identity import own_credentials
         from clickhouse_byoc.clouds.gcp.storage import client_with
 
         return GcsStore(client_with(own_credentials))
 
-    def data_bucket(self, name: str, region: str) -> "DataBucket":
+    def data_bucket(self, name: str, region: str) -> DataBucket:
         from clickhouse_byoc.clouds.gcp.data_bucket import gcs_bucket
         from clickhouse_byoc.clouds.gcp.identity import given_or_own_credentials
         from clickhouse_byoc.clouds.gcp.storage import client_with
 
         return gcs_bucket(name, client_with(given_or_own_credentials))
 
-    def data_keys(self, clock: Callable[[], datetime]) -> "DataKeys":
+    def data_keys(self, clock: Callable[[], datetime]) -> DataKeys:
         from clickhouse_byoc.clouds.gcp.data_keys import CloudKmsKeys
         from clickhouse_byoc.clouds.gcp.identity import own_credentials
         from clickhouse_byoc.clouds.gcp.key_service import KeyService
@@ -47,7 +47,7 @@ class Gcp:
 
         return CloudKmsKeys(KeyService(Api("cloudkms", own_credentials)), clock)
 
-    def key_opener(self, region: str, identity: str) -> "KeyOpener":
+    def key_opener(self, region: str, identity: str) -> KeyOpener:
         from clickhouse_byoc.clouds.gcp.identity import credentials_for
         from clickhouse_byoc.clouds.gcp.key_opener import CloudKmsOpener
         from clickhouse_byoc.clouds.gcp.key_service import KeyService
@@ -65,7 +65,7 @@ class Gcp:
         """The owner sets this, because the permission would also allow redirecting the clients."""
         return []
 
-    def usage_store(self, bucket: "Destination", prefix: str) -> "UsageStore":
+    def usage_store(self, bucket: Destination, prefix: str) -> UsageStore:
         from clickhouse_byoc.clouds.gcp.identity import credentials_for
         from clickhouse_byoc.clouds.gcp.storage import client_with
         from clickhouse_byoc.clouds.gcp.telemetry import UsageBucket
@@ -73,7 +73,7 @@ class Gcp:
         client = client_with(functools.partial(credentials_for, bucket.writer))
         return UsageBucket(bucket=bucket.name, prefix=prefix, client=client)
 
-    def state_sender(self, queue: "Destination") -> "Send":
+    def state_sender(self, queue: Destination) -> Send:
         from clickhouse_byoc.clouds.gcp.identity import credentials_for
         from clickhouse_byoc.clouds.gcp.rest import Api
         from clickhouse_byoc.clouds.gcp.telemetry import topic_sender

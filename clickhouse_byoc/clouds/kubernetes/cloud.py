@@ -45,17 +45,17 @@ class Kubernetes:
     def servers(self, region: str) -> ServerCloud:
         return servers_with(read_access())
 
-    def backup_store(self) -> "ObjectStore":
+    def backup_store(self) -> ObjectStore:
         """Reads the keys for each request, because they can change."""
         from clickhouse_byoc.clouds.aws.backup_store import S3Store
 
         client_for = lru_cache(maxsize=1)(BucketAccess.client)
         return S3Store(lambda place, keys: client_for(read_access()))
 
-    def data_bucket(self, name: str, region: str) -> "DataBucket":
+    def data_bucket(self, name: str, region: str) -> DataBucket:
         return open_bucket(read_access(), name)
 
-    def data_keys(self, clock: Callable[[], datetime]) -> "DataKeys":
+    def data_keys(self, clock: Callable[[], datetime]) -> DataKeys:
         return NoDataKeys()
 
     def key_opener(self, region: str, identity: str) -> NoReturn:
@@ -69,10 +69,10 @@ class Kubernetes:
         """The owner of the cluster configures its load balancers."""
         return []
 
-    def usage_store(self, bucket: "Destination", prefix: str) -> NoReturn:
+    def usage_store(self, bucket: Destination, prefix: str) -> NoReturn:
         raise NotImplementedError(NO_OPERATOR)
 
-    def state_sender(self, queue: "Destination") -> NoReturn:
+    def state_sender(self, queue: Destination) -> NoReturn:
         raise NotImplementedError(NO_OPERATOR)
 
 
@@ -90,7 +90,7 @@ def servers_with(access: BucketAccess) -> ServerCloud:
     return ServerCloud(storage=storage, signer=KEY_WRITER if access.key else None)
 
 
-def open_bucket(access: BucketAccess, name: str) -> "DataBucket":
+def open_bucket(access: BucketAccess, name: str) -> DataBucket:
     from clickhouse_byoc.clouds.aws.backup_store import translate_errors
     from clickhouse_byoc.clouds.aws.data_bucket import RETRIES, S3Bucket
 

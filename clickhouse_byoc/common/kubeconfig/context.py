@@ -85,7 +85,7 @@ def read_pem(section: Mapping[str, Any], name: str) -> bytes | None:
     if data := section.get(f"{name}-data"):
         try:
             return base64.b64decode(data)
-        except (binascii.Error, TypeError, ValueError):
+        except binascii.Error, TypeError, ValueError:
             raise KubeconfigError(f"{name}-data is not valid base64.") from None
     return read_reference(section, name) if section.get(name) else None
 

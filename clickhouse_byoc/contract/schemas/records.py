@@ -11,7 +11,7 @@ from datetime import datetime
 from enum import StrEnum
 from functools import cache
 from types import NoneType, UnionType
-from typing import Annotated, Any, TypeVar, get_args, get_origin
+from typing import Annotated, Any, get_args, get_origin
 
 from clickhouse_byoc.contract.documents import Document, ReadOnlyDocument, camel_case
 from clickhouse_byoc.contract.schemas.fields import INLINE, OPTIONS, Field, Options
@@ -19,7 +19,6 @@ from clickhouse_byoc.contract.schemas.parts import Schema, values_of
 from clickhouse_byoc.contract.timestamps import format_timestamp, parse_timestamp
 from clickhouse_byoc.contract.unreadable import PARSE_ERRORS
 
-T = TypeVar("T")
 Reader = Callable[[Any], Any]
 
 SIMPLE_TYPES: dict[Any, Schema] = {
@@ -123,7 +122,7 @@ def field_schema(attribute: Attribute) -> Schema:
     return schema_of(attribute.stored_type, **keywords)
 
 
-def read(kind: type[T], section: ReadOnlyDocument | None, *, lenient: bool = False) -> T:
+def read[T](kind: type[T], section: ReadOnlyDocument | None, *, lenient: bool = False) -> T:
     """Parses a section of an object. Absent fields get their defaults. Unknown ones are ignored.
 
     With `lenient`, a value that cannot be parsed also gets the default, instead of raising one of

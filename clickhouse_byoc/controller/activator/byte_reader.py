@@ -25,6 +25,6 @@ class ByteReader:
     def number(self, size: int) -> int:
         return int.from_bytes(self.take(size), "big")
 
-    def block(self, length_size: int) -> "ByteReader":
+    def block(self, length_size: int) -> ByteReader:
         """Reads a field that is preceded by its length."""
         return ByteReader(self.take(self.number(length_size)))

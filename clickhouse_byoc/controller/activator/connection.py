@@ -139,7 +139,7 @@ class ConnectionHandler:
             if entry.kind is PortKind.HTTP and outcome in OUTCOMES_WITH_RESPONSE:
                 async with asyncio.timeout(LINGER_S):
                     await send_unavailable(client, int(self.limits.retry_after.total_seconds()))
-        except (OSError, TimeoutError):
+        except OSError, TimeoutError:
             pass
         finally:
             client.close()

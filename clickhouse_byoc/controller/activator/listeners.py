@@ -62,7 +62,7 @@ class Listeners:
         for _ in range(MAX_ACCEPTS_PER_TURN):
             try:
                 client, peer = server.accept()
-            except (BlockingIOError, InterruptedError, ConnectionAbortedError):
+            except BlockingIOError, InterruptedError, ConnectionAbortedError:
                 return
             except OSError as error:
                 log.warning("cannot accept connection", why=str(error))

@@ -171,7 +171,7 @@ class ReplicaInventory:
             yield Finding(what=f"file {row['path']}", way_out=way_out)
 
     def fewest_findings(
-        self, survivors: Sequence[Peer], compare: Callable[["ReplicaInventory"], list[Finding]]
+        self, survivors: Sequence[Peer], compare: Callable[[ReplicaInventory], list[Finding]]
     ) -> list[Finding]:
         """Compares this replica with the survivors. The result is empty if one of them has
         everything."""
@@ -185,13 +185,13 @@ class ReplicaInventory:
                 break
         return found
 
-    def missing_parts(self, other: "ReplicaInventory") -> list[Finding]:
+    def missing_parts(self, other: ReplicaInventory) -> list[Finding]:
         here, there = (
             one.stored_items(inventory_statements.REPLICATED_PARTS) for one in (self, other)
         )
         return list(inventory.missing_parts(here, there, other.peer.rid))
 
-    def missing_databases(self, other: "ReplicaInventory") -> list[Finding]:
+    def missing_databases(self, other: ReplicaInventory) -> list[Finding]:
         there = {row["uuid"] for row in other.rows(inventory_statements.DATABASES)}
         return [
             Finding(
@@ -203,7 +203,7 @@ class ReplicaInventory:
             if row["engine"] == "Replicated" and row["uuid"] not in there
         ]
 
-    def missing_collections(self, other: "ReplicaInventory") -> list[Finding]:
+    def missing_collections(self, other: ReplicaInventory) -> list[Finding]:
         """Returns the named collections that the other replica lacks.
 
         Servers of earlier releases keep them on their volume, and do not reveal their values. ON
@@ -231,7 +231,7 @@ class ReplicaInventory:
             try:
                 with unrestricted_view(self.sql, self.login, other.peer.address):
                     rows = other.rows(inventory_statements.tables_awaiting_parts(self.peer.rid))
-            except (RestrictedError, RejectedError):
+            except RestrictedError, RejectedError:
                 raise
             except SqlError:  # one answer is enough
                 continue
@@ -256,7 +256,7 @@ class ReplicaInventory:
             for row in self.rows(statement)
         ]
 
-    def of(self, peer: Peer) -> "ReplicaInventory":
+    def of(self, peer: Peer) -> ReplicaInventory:
         return ReplicaInventory(sql=self.sql, login=self.login, peer=peer)
 
     def rows(self, statement: str) -> list[Row]:

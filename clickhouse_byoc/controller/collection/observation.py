@@ -122,7 +122,7 @@ def outcome_of(pod: Document, now: datetime) -> Outcome | None:
         return Outcome(error=(message or reason or "its pod failed").strip())
     try:
         return Outcome(report=report_from(json.loads(message)))
-    except (ValueError, KeyError, TypeError):  # a list has no report
+    except ValueError, KeyError, TypeError:  # a list has no report
         return Outcome()
 
 

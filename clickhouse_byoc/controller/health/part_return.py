@@ -136,7 +136,7 @@ class PartReturn:
         return is_detached
 
     def advance(
-        self, steps: Sequence[Return], table: TableLoss, replicas: Sequence["PartReturn"]
+        self, steps: Sequence[Return], table: TableLoss, replicas: Sequence[PartReturn]
     ) -> None:
         """Announces detached copies, checks those that are back, and drops those that are spare."""
         lacking = self.read_lacking()

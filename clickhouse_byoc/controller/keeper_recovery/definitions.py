@@ -70,7 +70,7 @@ class SecretCopies:
             return None
         try:
             copy = json.loads(zlib.decompress(base64.b64decode(found["data"]["definitions"])))
-        except (KeyError, ValueError, zlib.error):
+        except KeyError, ValueError, zlib.error:
             raise ClusterError(
                 f"Secret {warehouse.keeper_copy_name} is damaged. If Keeper has its data, delete"
                 " the Secret to get a new copy. Otherwise put back a saved Secret, or delete it to"

@@ -58,7 +58,7 @@ class KubeCredentials:
         found = self.kube.find("Secret", warehouse.namespace, copy_name(warehouse))
         try:
             return dict(json.loads(base64.b64decode(data_of(found).get(COPY_FILE, ""))))
-        except (ValueError, TypeError):
+        except ValueError, TypeError:
             return {}
 
 

@@ -1,16 +1,13 @@
 """Cache of parsed documents, valid while the document is the same object."""
 
 from collections.abc import Callable
-from typing import Generic, TypeVar
 
 from clickhouse_byoc.contract.documents import Document
-
-T = TypeVar("T")
 
 MAX_CACHE_ENTRIES = 20_000
 
 
-class ParsedObjects(Generic[T]):
+class ParsedObjects[T]:
     """Caches parsed objects, because most passes read objects that have not changed. Documents are
     compared by identity: the cluster cache returns the same one until it changes."""
 

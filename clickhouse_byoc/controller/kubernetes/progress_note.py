@@ -34,5 +34,5 @@ def progress_from(text: str) -> Progress | None:
             least=Missing(**note.pop("least")),
             **note,
         )
-    except (ValueError, KeyError, TypeError):
+    except ValueError, KeyError, TypeError:
         return None

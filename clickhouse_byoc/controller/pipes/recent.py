@@ -4,15 +4,13 @@ import time
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
-from typing import Generic, TypeVar
 
-T = TypeVar("T")
 REST_FACTOR = 10
 """A measurement is followed by this many times its own duration without one."""
 
 
 @dataclass(frozen=True, kw_only=True)
-class Measurement(Generic[T]):
+class Measurement[T]:
     version: object
     taken_at: datetime
     expires_at: datetime
@@ -20,7 +18,7 @@ class Measurement(Generic[T]):
 
 
 @dataclass
-class Recent(Generic[T]):
+class Recent[T]:
     known: dict[str, Measurement[T]] = field(default_factory=dict)
 
     def of(

@@ -86,7 +86,7 @@ def read_schema(queues: QueueTables, header: str) -> Schema:
     if source.format == "Avro":
         try:
             return file_schemas.schema_from(queues.read_layout(), [header])
-        except (ValueError, LookupError, TypeError, StopIteration):
+        except ValueError, LookupError, TypeError, StopIteration:
             return {}
     name = queues.names.collection(f"{queues.digest}_schema_{header}")
     values = message_schemas.registry_connection(source, queues.site.credentials, header)

@@ -39,7 +39,7 @@ class Session:
     settings: Settings = field(default_factory=dict)
 
     @contextmanager
-    def with_temporary_tables(self) -> Iterator["Session"]:
+    def with_temporary_tables(self) -> Iterator[Session]:
         own: Settings = {"session_id": uuid.uuid4().hex, "session_timeout": IDLE_TIMEOUT_S}
         session = replace(self, settings={**self.settings, **own})
         try:

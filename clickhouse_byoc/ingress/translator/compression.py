@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import struct
 import zlib
+from compression import zstd
 
 import lz4.block
 import lz4.frame
-import zstandard
 
 GZIP_OR_DEFLATE = zlib.MAX_WBITS | 32
 OWN_FRAMES = b"clickhouse"
@@ -16,8 +16,9 @@ FRAME_HEADER = struct.Struct("<16xBII")
 """A checksum, the method, the size without that checksum, and the size of the content."""
 CHECKSUM_BYTES = 16
 STORED, LZ4, ZSTD = 0x02, 0x82, 0x90
-ZSTD_WINDOW_BYTES = 8 << 20
-ERRORS = (zlib.error, zstandard.ZstdError, lz4.block.LZ4BlockError, RuntimeError, struct.error)
+ZSTD_OPTIONS = {zstd.DecompressionParameter.window_log_max.value: 23}
+"""A window of 8 MiB at most."""
+ERRORS = (zlib.error, zstd.ZstdError, lz4.block.LZ4BlockError, RuntimeError, struct.error)
 """`lz4.frame` has no class of its own."""
 
 
@@ -37,13 +38,9 @@ def decompress(encoding: bytes, body: bytes, max_bytes: int) -> bytes | None:
 
 
 def decompress_zstd(body: bytes, max_bytes: int) -> bytes | None:
-    """The library limits the output only of a stream, and finds the end only of a whole frame."""
-    decompressor = zstandard.ZstdDecompressor(max_window_size=ZSTD_WINDOW_BYTES)
-    if len(decompressor.stream_reader(body).read(max_bytes + 1)) > max_bytes:
-        return None
-    reader = decompressor.decompressobj()
-    text = reader.decompress(body)
-    return text if reader.eof and not reader.unused_data else None
+    reader = zstd.ZstdDecompressor(options=ZSTD_OPTIONS)
+    text = reader.decompress(body, max_bytes + 1)
+    return text if len(text) <= max_bytes and reader.eof and not reader.unused_data else None
 
 
 def decompress_frames(body: bytes, max_bytes: int) -> bytes | None:

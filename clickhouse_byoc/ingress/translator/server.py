@@ -53,10 +53,8 @@ class Translator:
             try:
                 await handler(self.transport, self.directory, reader, writer, self.memory)
                 await writer.drain()
-            except (asyncio.IncompleteReadError, ConnectionResetError, BrokenPipeError):
+            except asyncio.IncompleteReadError, ConnectionResetError, BrokenPipeError:
                 pass  # one side has left
-            except asyncio.CancelledError:
-                pass  # the translator stops; Python before 3.11.8 would log this as an error
             except TimeoutError:
                 log.warning("connection closed", why="a packet did not arrive in time")
             except ProtocolError as error:

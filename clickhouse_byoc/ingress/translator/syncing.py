@@ -61,7 +61,7 @@ async def sync_sources(client: Client, statement: Statement) -> bytes:
         try:
             async with asyncio.timeout(OTHERS_TIMEOUT_S):
                 await client.ask_replica(other, sync_or_catch_up(tables, OTHERS_TIMEOUT_S))
-        except (StepError, TimeoutError):
+        except StepError, TimeoutError:
             return False  # the guard holds it back
         return True
 

@@ -76,7 +76,7 @@ def read(file: Path) -> Holder | None:
     try:
         lock = json.loads(file.read_text())
         return Holder(pid=lock["pid"], host=lock["hostname"], since=lock.get("timestamp", "?"))
-    except (OSError, ValueError, KeyError):
+    except OSError, ValueError, KeyError:
         return None  # just released, or written by something else: the holder may still run
 
 

@@ -44,7 +44,7 @@ def actor(env: Mapping[str, str], by: str | None = None) -> Actor:
 def user() -> str:
     try:
         return getpass.getuser()
-    except (OSError, KeyError):  # a user id without a name
+    except OSError, KeyError:  # a user id without a name
         return "unknown"
 
 

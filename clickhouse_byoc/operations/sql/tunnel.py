@@ -185,7 +185,7 @@ class Forwarded(httpcore.NetworkStream):
 def refusal(end: PodPort, response: httpx.Response) -> OperationError:
     try:
         reason = str(response.json()["message"])
-    except (json.JSONDecodeError, KeyError, TypeError):
+    except json.JSONDecodeError, KeyError, TypeError:
         reason = response.text.strip() or response.reason_phrase
     return OperationError(
         f"Cannot connect to {end.pod}: HTTP {response.status_code}: {reason}",

@@ -88,7 +88,7 @@ def parse_start(text: str, field: str) -> datetime:
             return datetime.combine(date.fromisoformat(text), time(), UTC)
         moment = datetime.fromisoformat(text)
         return moment.astimezone(UTC) if moment.tzinfo else moment.replace(tzinfo=UTC)
-    except (ValueError, OverflowError):
+    except ValueError, OverflowError:
         raise ApiError(
             Problem.BAD_REQUEST, f"{field}: {text[:80]!r} is not valid: use YYYY-MM-DD"
         ) from None

@@ -247,7 +247,7 @@ class QueryResponse(Response):
             self._client.close()
 
 
-async def in_thread(function: Callable[[], Result]) -> Result:
+async def in_thread[Result](function: Callable[[], Result]) -> Result:
     """Queries have their own threads, so that long ones do not block the API."""
     return await to_thread.run_sync(function, abandon_on_cancel=True, limiter=CapacityLimiter(1))
 

@@ -146,7 +146,7 @@ def error_text(response: Response) -> str:
     """Strips the code word that the text begins with."""
     try:
         text = str(response.json()["error"])
-    except (ValueError, KeyError, TypeError):
+    except ValueError, KeyError, TypeError:
         return f"The server responded with status {response.status_code}."
     word, separator, rest = text.partition(": ")
     return rest if separator and word.isupper() else text

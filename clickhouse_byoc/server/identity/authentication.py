@@ -45,7 +45,7 @@ def authenticate(request: Request, database: Database, settings: Settings) -> Ca
 def basic_credentials(value: str) -> tuple[str, str]:
     try:
         name, _, secret = base64.b64decode(value, validate=True).decode().partition(":")
-    except (binascii.Error, UnicodeDecodeError):
+    except binascii.Error, UnicodeDecodeError:
         raise ApiError(Problem.UNAUTHORIZED, "The Authorization header is not valid.") from None
     return name, secret
 

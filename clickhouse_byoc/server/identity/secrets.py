@@ -44,5 +44,5 @@ def hash_password(password: str) -> str:
 def password_matches(password: str, hashed: str) -> bool:
     try:
         return HASHER.verify(hashed, password)
-    except (VerificationError, InvalidHashError):
+    except VerificationError, InvalidHashError:
         return False

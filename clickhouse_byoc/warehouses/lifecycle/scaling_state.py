@@ -50,7 +50,7 @@ def mark_from(annotations: Mapping[str, str]) -> Mark:
             by_metrics=about.get("by") == By.METRICS,
             at=parse_optional_timestamp(about.get("at")),
         )
-    except (ValueError, AttributeError, TypeError):
+    except ValueError, AttributeError, TypeError:
         return Mark()
 
 

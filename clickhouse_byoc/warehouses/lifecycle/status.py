@@ -97,7 +97,8 @@ def operation_from(op: OperationStatus) -> Operation:
     if op.since is None or op.started is None:
         raise ValueError(f"the operation {op.id!r} has no start time")
     shared = {name: getattr(op, name) for name in OPERATION_FIELDS}
-    return Operation(**shared | {"state": State(op.state), "reason": Reason(op.reason)})
+    shared |= {"state": State(op.state), "reason": Reason(op.reason)}
+    return Operation(**shared)
 
 
 def service_status(

@@ -84,7 +84,7 @@ class Load:
         return json.dumps(asdict(self), ensure_ascii=False).encode()
 
     @classmethod
-    def unpack(cls, node: bytes) -> "Load":
+    def unpack(cls, node: bytes) -> Load:
         facts = json.loads(node)
         return cls(**facts | {"files": [File(**each) for each in facts["files"]]})
 

@@ -24,7 +24,7 @@ class Container:
 
     def __str__(self) -> str:
         names = [f"{identifier(name)} " for name in self.names] or [""] * len(self.types)
-        return f"{self.family}({', '.join(map(str.__add__, names, self.types))})"
+        return f"{self.family}({', '.join(map(str.__add__, names, self.types, strict=True))})"
 
 
 def container_of(kind: str) -> Container:

@@ -59,7 +59,7 @@ def problem_of(text: str, kind: str) -> str:
     if kind == "type":
         is_type = TYPE.fullmatch(outline(outer)) and b"( SELECT " not in outline(found)
         return "" if is_type else "is not one type"
-    if SUBQUERY.search(outline(found)) or any(map(is_reading_call, found, found[1:])):
+    if SUBQUERY.search(outline(found)) or any(map(is_reading_call, found, found[1:], strict=False)):
         return "may read other data than the row"
     adds_ttl = kind == "key" and re.search(rb" TTL [\w`'(]", outline(outer))
     return "is more than an expression" if adds_ttl or CLAUSE.search(outline(outer)) else ""

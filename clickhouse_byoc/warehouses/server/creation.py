@@ -5,14 +5,11 @@ Restores, imports, the sharing of databases and the recovery of Keeper all use t
 
 import re
 from collections.abc import Callable, Iterable, Mapping
-from typing import Any, TypeVar
+from typing import Any
 
 from clickhouse_byoc.sql.definition import Definition, plain_items
 from clickhouse_byoc.sql.references import Key, references
 from clickhouse_byoc.sql.statement import unquote_text
-
-Step = TypeVar("Step")
-Failure = TypeVar("Failure", bound=Exception)
 
 OPTIONAL_FEATURES = """
 SELECT name FROM system.settings
@@ -61,7 +58,7 @@ def in_dependency_order(definitions: Iterable[Definition]) -> list[Definition]:
     return ordered
 
 
-def create_all(
+def create_all[Step, Failure: Exception](
     steps: Iterable[Step], create: Callable[[Step], object], refusal: type[Failure]
 ) -> dict[Step, Failure]:
     """Returns the steps that fail. Each fails alone, and is tried again as long as others succeed,

@@ -17,7 +17,7 @@ class Part:
     level: int
     mutation: int = 0
 
-    def covers(self, other: "Part") -> bool:
+    def covers(self, other: Part) -> bool:
         return (
             self.first <= other.first
             and other.last <= self.last

@@ -20,7 +20,7 @@ class Including:
     """
 
     name: str
-    content: Mapping[str, "Node"]
+    content: Mapping[str, Node]
 
 
 @dataclass(frozen=True, kw_only=True)

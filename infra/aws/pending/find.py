@@ -20,8 +20,8 @@ ABSENT = ("404", "NoSuchBucket", "NoSuchEntity")
 
 def look_up_pending(
     creates: Iterable[Pending],
-    config: "AwsStackConfig",
-    acting: "AwsStackConfig",
+    config: AwsStackConfig,
+    acting: AwsStackConfig,
     environment: Environment,
 ) -> dict[str, LookupResult]:
     """`acting` is the role in use now; the recorded provider is the one that created the
@@ -37,7 +37,7 @@ def look_up_pending(
 
 
 def look_up_one(
-    kind: PendingKind, pending: Pending, config: "AwsStackConfig", clients: "Clients"
+    kind: PendingKind, pending: Pending, config: AwsStackConfig, clients: Clients
 ) -> LookupResult:
     from botocore.exceptions import BotoCoreError, ClientError
 
@@ -72,7 +72,7 @@ class OtherAccountError(Exception):
     """These credentials cannot inspect the account in which it was created."""
 
 
-def roles_of(provider: Mapping[str, Any], config: "AwsStackConfig") -> list[dict[str, Any]]:
+def roles_of(provider: Mapping[str, Any], config: AwsStackConfig) -> list[dict[str, Any]]:
     """The chain of roles that the provider assumed, or the role of its profile."""
     access = config.access
     if access.profile is not None and provider.get("profile") == access.profile:
@@ -90,7 +90,7 @@ class Clients:
         self._own = own
         self._made: dict[str, tuple[str, ClientOf]] = {}
 
-    def place(self, pending: Pending, config: "AwsStackConfig") -> Place:
+    def place(self, pending: Pending, config: AwsStackConfig) -> Place:
         told = pending.inputs.get("region") or pending.provider.get("region")
         region, roles = str(told or config.region), roles_of(pending.provider, config)
         key = json.dumps([region, *roles], sort_keys=True)

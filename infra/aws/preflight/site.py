@@ -33,7 +33,7 @@ def configuration(site: Site, environment: Environment) -> Document:
         return guess
     try:
         return document(site, find_network(site, client))
-    except (BotoCoreError, ClientError):  # the preflight reports why
+    except BotoCoreError, ClientError:  # the preflight reports why
         return guess
 
 

@@ -19,7 +19,7 @@ def find_newest_image(ssm: Any, kubernetes: str) -> str | None:
 
     try:
         found = ssm.get_parameter(Name=IMAGE_PARAMETER.format(kubernetes))
-    except (ClientError, BotoCoreError):  # the plan shows the image as unknown
+    except ClientError, BotoCoreError:  # the plan shows the image as unknown
         return None
     return str(found["Parameter"]["Value"])
 

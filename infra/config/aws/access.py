@@ -170,7 +170,7 @@ class AccessConfig(Section):
     )
 
 
-def check_operator(config: "AwsStackConfig") -> Iterator[Finding]:
+def check_operator(config: AwsStackConfig) -> Iterator[Finding]:
     """The operator's access, and the role that applies the deployment."""
     access = config.access
     if access.operator_account is not None and access.external_id is None:
@@ -212,7 +212,7 @@ def check_operator(config: "AwsStackConfig") -> Iterator[Finding]:
         )
 
 
-def check_boundary(config: "AwsStackConfig") -> Iterator[Finding]:
+def check_boundary(config: AwsStackConfig) -> Iterator[Finding]:
     arn = config.access.permissions_boundary
     if arn is not None and arn.split(":")[4] not in (config.account, "aws"):
         yield Finding(
@@ -223,7 +223,7 @@ def check_boundary(config: "AwsStackConfig") -> Iterator[Finding]:
         )
 
 
-def boundary_notes(config: "AwsStackConfig") -> Iterator[str]:
+def boundary_notes(config: AwsStackConfig) -> Iterator[str]:
     access = config.access
     if access.permissions_boundary and access.operator_account and access.iam_write:
         yield (
@@ -233,7 +233,7 @@ def boundary_notes(config: "AwsStackConfig") -> Iterator[str]:
         )
 
 
-def check_role_makers(config: "AwsStackConfig") -> Iterator[Finding]:
+def check_role_makers(config: AwsStackConfig) -> Iterator[Finding]:
     """Exactly one stack creates the roles of nodes and pods, and it must be allowed to."""
     access = config.access
     made_here = access.deployment_roles is RolesMadeBy.DEPLOYMENT

@@ -15,7 +15,7 @@ if TYPE_CHECKING:
 ADDON_VERSION = re.compile(r"v\d+\.\d+\.\d+-eksbuild\.\d+")
 
 
-def check_addons(config: "AwsStackConfig") -> Iterator[Finding]:
+def check_addons(config: AwsStackConfig) -> Iterator[Finding]:
     """Checks each name and version, then whether all versions work together."""
     known = [addon.value for addon in Addon]
     right: dict[Addon, str] = {}

@@ -81,12 +81,12 @@ class HubConfig(Section):
     )
 
 
-def needs_public_subnets(config: "AwsStackConfig") -> bool:
+def needs_public_subnets(config: AwsStackConfig) -> bool:
     """Only NAT gateways and public load balancers use public subnets."""
     return config.network.egress in NAT_EGRESS or bool(config.endpoints.public_source_ranges)
 
 
-def check_egress(config: "AwsStackConfig") -> Iterator[Finding]:
+def check_egress(config: AwsStackConfig) -> Iterator[Finding]:
     if config.network.egress is not Egress.NONE:
         return
     also = (("network", "egress"),)
@@ -118,7 +118,7 @@ def check_egress(config: "AwsStackConfig") -> Iterator[Finding]:
         )
 
 
-def check_hub(config: "AwsStackConfig") -> Iterator[Finding]:
+def check_hub(config: AwsStackConfig) -> Iterator[Finding]:
     network, hub = config.network, config.network.hub
     if network.egress is Egress.HUB and hub is None:
         yield Finding(
@@ -148,7 +148,7 @@ def check_hub(config: "AwsStackConfig") -> Iterator[Finding]:
         )
 
 
-def check_share(config: "AwsStackConfig", arn: str) -> Iterator[Finding]:
+def check_share(config: AwsStackConfig, arn: str) -> Iterator[Finding]:
     path = ("network", "hub", "acceptShareArn")
     _, _, _, region, owner, _ = arn.split(":", 5)
     if owner == config.account:

@@ -55,7 +55,7 @@ class EncryptionConfig(Section):
         return tuple(purpose for purpose in PURPOSES if self.tde or purpose != "tde")
 
 
-def check_encryption(config: "AwsStackConfig") -> Iterator[Finding]:
+def check_encryption(config: AwsStackConfig) -> Iterator[Finding]:
     encryption, access = config.encryption, config.access
     for purpose, arn in encryption.own_keys.items():
         yield from _check_place(config, ("encryption", f"{purpose}KeyArn"), arn)
@@ -78,7 +78,7 @@ def check_encryption(config: "AwsStackConfig") -> Iterator[Finding]:
             )
 
 
-def _check_place(config: "AwsStackConfig", path: tuple[str, ...], arn: str) -> Iterator[Finding]:
+def _check_place(config: AwsStackConfig, path: tuple[str, ...], arn: str) -> Iterator[Finding]:
     region, account = arn.split(":")[3:5]
     if region != config.region:
         yield Finding(
@@ -96,7 +96,7 @@ def _check_place(config: "AwsStackConfig", path: tuple[str, ...], arn: str) -> I
         )
 
 
-def check_data_keys(config: "AwsStackConfig") -> Iterator[Finding]:
+def check_data_keys(config: AwsStackConfig) -> Iterator[Finding]:
     return check_encrypted_warehouses(
         config.warehouses, has_key=config.encryption.tde, key="KMS key"
     )

@@ -26,12 +26,12 @@ class InterfaceEndpoint(StrEnum):
     STS = "sts"
 
 
-def always(config: "AwsStackConfig") -> bool:
+def always(config: AwsStackConfig) -> bool:
     del config
     return True
 
 
-def never(config: "AwsStackConfig") -> bool:
+def never(config: AwsStackConfig) -> bool:
     del config
     return False
 
@@ -40,7 +40,7 @@ def never(config: "AwsStackConfig") -> bool:
 class Row:
     service: InterfaceEndpoint
     serves: str
-    needed: Callable[["AwsStackConfig"], bool] = always
+    needed: Callable[[AwsStackConfig], bool] = always
     """Whether a deployment without egress needs this endpoint to work."""
 
 
@@ -74,11 +74,11 @@ ENDPOINTS = (
 )
 
 
-def required_endpoints(config: "AwsStackConfig") -> tuple[InterfaceEndpoint, ...]:
+def required_endpoints(config: AwsStackConfig) -> tuple[InterfaceEndpoint, ...]:
     return tuple(row.service for row in ENDPOINTS if row.needed(config))
 
 
-def check_interface_endpoints(config: "AwsStackConfig") -> Iterator[Finding]:
+def check_interface_endpoints(config: AwsStackConfig) -> Iterator[Finding]:
     endpoints = config.network.interface_endpoints
     for index, endpoint in enumerate(endpoints):
         if endpoint in endpoints[:index]:

@@ -76,7 +76,7 @@ class NetworkConfig(Section):
     )
 
 
-def check_service_cidr(config: "AwsStackConfig") -> Iterator[Finding]:
+def check_service_cidr(config: AwsStackConfig) -> Iterator[Finding]:
     if config.cluster.service_cidr.overlaps(config.network.cidr):
         apart = next(each for each in SERVICE_NETWORKS if not each.overlaps(config.network.cidr))
         yield Finding(

@@ -57,7 +57,7 @@ def shape(instance_type: str) -> Shape | None:
     return Shape(cpus=cpus, gib=cpus * GIB_PER_CPU[family])
 
 
-def workload_room(config: "AwsStackConfig") -> Room | None:
+def workload_room(config: AwsStackConfig) -> Room | None:
     """Returns None if the size of an instance type in a workload pool is unknown."""
     shapes = [
         shape(instance_type)
@@ -69,6 +69,6 @@ def workload_room(config: "AwsStackConfig") -> Room | None:
     return largest_room(known) if known and len(known) == len(shapes) else None
 
 
-def check_node_fit(config: "AwsStackConfig") -> Iterator[Finding]:
+def check_node_fit(config: AwsStackConfig) -> Iterator[Finding]:
     if room := workload_room(config):
         yield from replica_findings(config, room, "instance types")

@@ -14,7 +14,7 @@ if TYPE_CHECKING:
 MAX_GROUP_NAME_LENGTH = 63
 
 
-def check_node_groups(config: "AwsStackConfig") -> Iterator[Finding]:
+def check_node_groups(config: AwsStackConfig) -> Iterator[Finding]:
     """A pool becomes one node group, or one per zone with an autoscaler."""
     if config.is_onboarding:
         return

@@ -24,7 +24,7 @@ def _release(value: str) -> str:
 NodeImage = Annotated[str, AfterValidator(_release)]
 
 
-def check_node_image(config: "AwsStackConfig") -> Iterator[Finding]:
+def check_node_image(config: AwsStackConfig) -> Iterator[Finding]:
     """EKS would refuse the image only after it has upgraded the control plane."""
     cluster = config.cluster
     if cluster.node_image is None:

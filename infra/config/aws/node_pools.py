@@ -131,7 +131,7 @@ DEFAULT_POOLS = (
 )
 
 
-def check_pools(config: "AwsStackConfig") -> Iterator[Finding]:
+def check_pools(config: AwsStackConfig) -> Iterator[Finding]:
     if config.is_onboarding:
         return
     pools = config.cluster.node_pools
@@ -156,7 +156,7 @@ def _check_nodes(pool: NodePoolConfig, path: tuple[str | int, ...]) -> Iterator[
 
 
 def _check_pool(
-    config: "AwsStackConfig", pool: NodePoolConfig, path: tuple[str | int, ...]
+    config: AwsStackConfig, pool: NodePoolConfig, path: tuple[str | int, ...]
 ) -> Iterator[Finding]:
     for position, instance_type in enumerate(pool.instance_types):
         if architecture(instance_type) is not pool.architecture:

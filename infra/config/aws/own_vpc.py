@@ -46,7 +46,7 @@ class OwnVpcConfig(Section):
     )
 
 
-def check_own_vpc(config: "AwsStackConfig") -> Iterator[Finding]:
+def check_own_vpc(config: AwsStackConfig) -> Iterator[Finding]:
     network = config.network
     if config.is_onboarding:
         return
@@ -63,7 +63,7 @@ def check_own_vpc(config: "AwsStackConfig") -> Iterator[Finding]:
     yield from subnets_of_zones(config)
 
 
-def check_owner_settings(config: "AwsStackConfig") -> Iterator[Finding]:
+def check_owner_settings(config: AwsStackConfig) -> Iterator[Finding]:
     network, also = config.network, (("network", "vpc"),)
     if network.egress.value != OWN_EGRESS:
         yield Finding(
@@ -95,7 +95,7 @@ def check_owner_settings(config: "AwsStackConfig") -> Iterator[Finding]:
         )
 
 
-def subnets_of_zones(config: "AwsStackConfig") -> Iterator[Finding]:
+def subnets_of_zones(config: AwsStackConfig) -> Iterator[Finding]:
     network = config.network
     assert network.vpc is not None
     zones, also = network.zones, (("network", "zones"),)

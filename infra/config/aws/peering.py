@@ -100,7 +100,7 @@ class PeeringConfig(Section):
     )
 
 
-def check_peering(config: "AwsStackConfig") -> Iterator[Finding]:
+def check_peering(config: AwsStackConfig) -> Iterator[Finding]:
     """AWS cannot route between overlapping networks, and would fail in the middle of an update."""
     yield from check_duplicates(config)
     yield from accepters(config)
@@ -127,7 +127,7 @@ def check_peering(config: "AwsStackConfig") -> Iterator[Finding]:
     yield from overlaps(taken, {"peering"})
 
 
-def check_duplicates(config: "AwsStackConfig") -> Iterator[Finding]:
+def check_duplicates(config: AwsStackConfig) -> Iterator[Finding]:
     names = [peering.name for peering in config.peering]
     vpcs = [peering.vpc_id for peering in config.peering]
     for index, (name, vpc) in enumerate(zip(names, vpcs, strict=True)):
@@ -141,7 +141,7 @@ def check_duplicates(config: "AwsStackConfig") -> Iterator[Finding]:
             )
 
 
-def accepters(config: "AwsStackConfig") -> Iterator[Finding]:
+def accepters(config: AwsStackConfig) -> Iterator[Finding]:
     for index, peering in enumerate(config.peering):
         owner = peering.account or config.account
         if peering.accepter is None or peering.accepter.role_arn.split(":")[4] == owner:

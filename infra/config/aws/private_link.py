@@ -76,12 +76,12 @@ class PrivateLinkConfig(Section):
     )
 
 
-def private_dns_name(config: "AwsStackConfig") -> str:
+def private_dns_name(config: AwsStackConfig) -> str:
     """Parent of the services' names in VPCs that connect over PrivateLink."""
     return f"{SUBDOMAIN}.{config.endpoints.domain}"
 
 
-def check_private_link(config: "AwsStackConfig") -> Iterator[Finding]:
+def check_private_link(config: AwsStackConfig) -> Iterator[Finding]:
     link = config.endpoints.private_link
     if link is None or config.endpoints.domain is None:
         return
@@ -113,7 +113,7 @@ def regions(listed: tuple[str, ...]) -> Iterator[Finding]:
             yield Finding(path, "is listed twice", "List each region once")
 
 
-def load_balancer(config: "AwsStackConfig", arn: str) -> Iterator[Finding]:
+def load_balancer(config: AwsStackConfig, arn: str) -> Iterator[Finding]:
     _, _, _, region, account, _ = arn.split(":", 5)
     if (region, account) != (config.region, config.account):
         yield Finding(

@@ -90,7 +90,7 @@ class StorageConfig(Section):
     )
 
 
-def check_storage(config: "AwsStackConfig") -> Iterator[Finding]:
+def check_storage(config: AwsStackConfig) -> Iterator[Finding]:
     storage, backup_days = config.storage, config.retention.backup_days
     also = (("retention", "backupDays"),)
     if backup_days and (storage.backup_archive_days or 0) >= backup_days:
@@ -129,7 +129,7 @@ def check_storage(config: "AwsStackConfig") -> Iterator[Finding]:
         )
 
 
-def check_warehouse_buckets(config: "AwsStackConfig") -> Iterator[Finding]:
+def check_warehouse_buckets(config: AwsStackConfig) -> Iterator[Finding]:
     names, path = config.storage.warehouse_buckets, ("storage", "warehouseBuckets")
     for index, name in enumerate(names):
         role = f"{config.name}-{config.region}-{warehouse_suffix(name)}"
@@ -185,7 +185,7 @@ def _check_infrequent(storage: StorageConfig, backup_days: int | None) -> Iterat
         )
 
 
-def _check_replica(config: "AwsStackConfig") -> Iterator[Finding]:
+def _check_replica(config: AwsStackConfig) -> Iterator[Finding]:
     replica, access = config.storage.backup_replica, config.access
     if replica is None:
         return

@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 MIN_ZONES, MAX_ZONES = 3, 6
 
 
-def check_zones(config: "AwsStackConfig") -> Iterator[Finding]:
+def check_zones(config: AwsStackConfig) -> Iterator[Finding]:
     zones, region = config.network.zones, config.region
     if config.is_onboarding or region not in REGION_ZONES:
         return

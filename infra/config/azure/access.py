@@ -167,7 +167,7 @@ class AccessConfig(Section):
         return str(getattr(self.client_ids, self.phase.value))
 
 
-def check_access(config: "AzureStackConfig") -> Iterator[Finding]:
+def check_access(config: AzureStackConfig) -> Iterator[Finding]:
     yield from misplaced_keys(config)
     ids = config.access.client_ids
     if config.access.phase is ApplyPhase.READ and ids is not None and ids.read is None:
@@ -197,7 +197,7 @@ def check_access(config: "AzureStackConfig") -> Iterator[Finding]:
             )
 
 
-def misplaced_keys(config: "AzureStackConfig") -> Iterator[Finding]:
+def misplaced_keys(config: AzureStackConfig) -> Iterator[Finding]:
     here, there = "a deployment", "the stack with kind: onboarding"
     if config.is_onboarding:
         here, there = "an onboarding stack", "the deployment's stack"
@@ -208,7 +208,7 @@ def misplaced_keys(config: "AzureStackConfig") -> Iterator[Finding]:
             yield Finding(path, f"has no effect in {here}", f"Move it to {there}", (("kind",),))
 
 
-def check_onboarding(config: "AzureStackConfig") -> Iterator[Finding]:
+def check_onboarding(config: AzureStackConfig) -> Iterator[Finding]:
     access = config.access
     if not access.operators and config.pipelines is None:
         yield Finding(

@@ -120,7 +120,7 @@ class ClusterConfig(Section):
         return None
 
 
-def check_maintenance(config: "AzureStackConfig") -> Iterator[Finding]:
+def check_maintenance(config: AzureStackConfig) -> Iterator[Finding]:
     cluster, path = config.cluster, ("cluster", "maintenanceExclusions")
     if cluster.maintenance_window is not None and not cluster.automatic_upgrades:
         yield Finding(
@@ -146,7 +146,7 @@ def check_maintenance(config: "AzureStackConfig") -> Iterator[Finding]:
             )
 
 
-def check_registry(config: "AzureStackConfig") -> Iterator[Finding]:
+def check_registry(config: AzureStackConfig) -> Iterator[Finding]:
     """With an operator, the onboarding gives the nodes their role."""
     if config.cluster.registry or config.access.is_operated:
         return

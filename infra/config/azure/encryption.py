@@ -73,7 +73,7 @@ class EncryptionConfig(Section):
         return tuple(each for each in PURPOSES if wanted[each] and each not in self.own_keys)
 
 
-def check_encryption(config: "AzureStackConfig") -> Iterator[Finding]:
+def check_encryption(config: AzureStackConfig) -> Iterator[Finding]:
     encryption, path = config.encryption, ("encryption", "tdeKey")
     for_accounts = encryption.buckets_key
     if for_accounts and ResourceId.parse(for_accounts).subscription != config.subscription:

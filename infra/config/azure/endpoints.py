@@ -58,7 +58,7 @@ class EndpointsConfig(CloudEndpointsConfig):
     )
 
 
-def check_endpoints(config: "AzureStackConfig") -> Iterator[Finding]:
+def check_endpoints(config: AzureStackConfig) -> Iterator[Finding]:
     endpoints, own = config.endpoints, config.network.vpc
     yield from endpoint_findings(endpoints, ZONE)
     if endpoints.domain is not None and endpoints.dns_zone is not None:
@@ -79,7 +79,7 @@ def check_endpoints(config: "AzureStackConfig") -> Iterator[Finding]:
         )
 
 
-def check_private_link(config: "AzureStackConfig") -> Iterator[Finding]:
+def check_private_link(config: AzureStackConfig) -> Iterator[Finding]:
     link, also = config.endpoints.private_link, (("network", "vpc"),)
     if link is None:
         return

@@ -46,7 +46,7 @@ class MonitoringConfig(CloudMonitoringConfig):
     )
 
 
-def check_telemetry(config: "AzureStackConfig") -> Iterator[Finding]:
+def check_telemetry(config: AzureStackConfig) -> Iterator[Finding]:
     monitoring = config.monitoring
     if monitoring.usage_bucket and not re.fullmatch(IN_ACCOUNT, monitoring.usage_bucket):
         yield Finding(

@@ -120,16 +120,16 @@ class PeeringConfig(Section):
     )
 
 
-def nat_sku(config: "AzureStackConfig") -> NatSku:
+def nat_sku(config: AzureStackConfig) -> NatSku:
     usual = NatSku.STANDARD if config.region in WITHOUT_NAT_V2 else NatSku.STANDARD_V2
     return config.network.nat_sku or usual
 
 
-def check_ranges(config: "AzureStackConfig") -> Iterator[Finding]:
+def check_ranges(config: AzureStackConfig) -> Iterator[Finding]:
     return overlaps(tuple(used_ranges(config)), {"network", "endpoints", "peering"})
 
 
-def used_ranges(config: "AzureStackConfig") -> Iterator[UsedRange]:
+def used_ranges(config: AzureStackConfig) -> Iterator[UsedRange]:
     network, link = config.network, config.endpoints.private_link
     yield network.cidr, ("network", "cidr"), "this deployment's nodes"
     yield network.api_cidr, ("network", "apiCidr"), "its API server"
@@ -144,7 +144,7 @@ def used_ranges(config: "AzureStackConfig") -> Iterator[UsedRange]:
             yield cidr, ("peering", index, "cidrs", position), f"peering {peering.name}"
 
 
-def check_room(config: "AzureStackConfig") -> Iterator[Finding]:
+def check_room(config: AzureStackConfig) -> Iterator[Finding]:
     """Nodes without addresses never start."""
     network = config.network
     pools = agent_pools(config.cluster.node_pools)
@@ -163,7 +163,7 @@ def check_room(config: "AzureStackConfig") -> Iterator[Finding]:
             )
 
 
-def check_own_network(config: "AzureStackConfig") -> Iterator[Finding]:
+def check_own_network(config: AzureStackConfig) -> Iterator[Finding]:
     own, link = config.network.vpc, config.endpoints.private_link
     if own is None:
         return
@@ -196,7 +196,7 @@ def check_own_network(config: "AzureStackConfig") -> Iterator[Finding]:
             )
 
 
-def check_peering(config: "AzureStackConfig") -> Iterator[Finding]:
+def check_peering(config: AzureStackConfig) -> Iterator[Finding]:
     for key in ("name", "network"):
         values = [getattr(peering, key).lower() for peering in config.peering]
         for index, value in enumerate(values):

@@ -156,7 +156,7 @@ def workload_room(pools: tuple[NodePoolConfig, ...]) -> Room:
     return largest_room(pool.size.room for pool in workload)
 
 
-def check_pools(config: "AzureStackConfig") -> Iterator[Finding]:
+def check_pools(config: AzureStackConfig) -> Iterator[Finding]:
     pools = config.cluster.node_pools
     yield from pool_findings(pools)
     for index, pool in enumerate(pools):
@@ -196,5 +196,5 @@ def _check_default_pool(
         )
 
 
-def check_replicas_fit(config: "AzureStackConfig") -> Iterator[Finding]:
+def check_replicas_fit(config: AzureStackConfig) -> Iterator[Finding]:
     return replica_findings(config, workload_room(config.cluster.node_pools), "machine types")

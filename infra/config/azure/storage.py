@@ -68,7 +68,7 @@ class RetentionConfig(Section):
     )
 
 
-def check_storage(config: "AzureStackConfig") -> Iterator[Finding]:
+def check_storage(config: AzureStackConfig) -> Iterator[Finding]:
     storage, backup_days = config.storage, config.retention.backup_days
     if backup_days and (storage.backup_cool_days or 0) >= backup_days:
         yield Finding(

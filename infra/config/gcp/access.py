@@ -121,7 +121,7 @@ class AccessConfig(Section):
     )
 
 
-def check_access(config: "GcpStackConfig") -> Iterator[Finding]:
+def check_access(config: GcpStackConfig) -> Iterator[Finding]:
     access = config.access
     if config.is_onboarding:
         if not access.operators and config.pipelines is None:

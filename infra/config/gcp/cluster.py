@@ -128,7 +128,7 @@ class ClusterConfig(Section):
         return None
 
 
-def check_arm_version(config: "GcpStackConfig") -> Iterator[Finding]:
+def check_arm_version(config: GcpStackConfig) -> Iterator[Finding]:
     cluster = config.cluster
     if all(pool.shape.family.architecture is Architecture.X86 for pool in cluster.node_pools):
         return
@@ -148,7 +148,7 @@ def check_arm_version(config: "GcpStackConfig") -> Iterator[Finding]:
         )
 
 
-def check_maintenance(config: "GcpStackConfig") -> Iterator[Finding]:
+def check_maintenance(config: GcpStackConfig) -> Iterator[Finding]:
     path = ("cluster", "maintenanceExclusions")
     names = [each.name for each in config.cluster.maintenance_exclusions]
     for index, exclusion in enumerate(config.cluster.maintenance_exclusions):

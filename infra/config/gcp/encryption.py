@@ -66,7 +66,7 @@ class EncryptionConfig(Section):
         return {purpose: name for purpose, name in given.items() if name is not None}
 
 
-def check_encryption(config: "GcpStackConfig") -> Iterator[Finding]:
+def check_encryption(config: GcpStackConfig) -> Iterator[Finding]:
     encryption, access = config.encryption, config.access
     for purpose, name in encryption.own_keys.items():
         location = name.split("/")[3]
@@ -96,7 +96,7 @@ def check_encryption(config: "GcpStackConfig") -> Iterator[Finding]:
             )
 
 
-def check_data_keys(config: "GcpStackConfig") -> Iterator[Finding]:
+def check_data_keys(config: GcpStackConfig) -> Iterator[Finding]:
     return check_encrypted_warehouses(
         config.warehouses, has_key=config.encryption.tde, key="Cloud KMS key"
     )

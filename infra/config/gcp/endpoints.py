@@ -29,7 +29,7 @@ class EndpointsConfig(CloudEndpointsConfig):
     )
 
 
-def check_endpoints(config: "GcpStackConfig") -> Iterator[Finding]:
+def check_endpoints(config: GcpStackConfig) -> Iterator[Finding]:
     yield from endpoint_findings(config.endpoints, ZONE)
     endpoints, access = config.endpoints, config.access
     by_operator = access.service_account is not None and not access.iam_write

@@ -21,7 +21,7 @@ WEEK = ("Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat")
 """The index is a day's ordinal number modulo 7."""
 
 
-def check_maintenance_limits(config: "GcpStackConfig") -> Iterator[Finding]:
+def check_maintenance_limits(config: GcpStackConfig) -> Iterator[Finding]:
     path, window = ("cluster", "maintenanceExclusions"), config.cluster.maintenance_window
     closed = {
         index: range(each.first_day.toordinal(), each.last_day.toordinal() + 1)

@@ -101,7 +101,7 @@ class NetworkConfig(Section):
     )
 
 
-def check_ranges(config: "GcpStackConfig") -> Iterator[Finding]:
+def check_ranges(config: GcpStackConfig) -> Iterator[Finding]:
     network = config.network
     ranges = (
         ("cidr", network.cidr),
@@ -118,7 +118,7 @@ def check_ranges(config: "GcpStackConfig") -> Iterator[Finding]:
             )
 
 
-def check_room(config: "GcpStackConfig") -> Iterator[Finding]:
+def check_room(config: GcpStackConfig) -> Iterator[Finding]:
     """Nodes without addresses never start, and the ranges cannot shrink or move later."""
     network, cluster = config.network, config.cluster
     needed = sum(pool.max_nodes + pool.max_surge for pool in cluster.node_pools)
@@ -142,7 +142,7 @@ def check_room(config: "GcpStackConfig") -> Iterator[Finding]:
         )
 
 
-def check_zones(config: "GcpStackConfig") -> Iterator[Finding]:
+def check_zones(config: GcpStackConfig) -> Iterator[Finding]:
     zones, region = config.network.zones, config.region
     if region not in REGION_ZONES or not zones:
         return
@@ -158,5 +158,5 @@ def check_zones(config: "GcpStackConfig") -> Iterator[Finding]:
         yield Finding(path, "has fewer than three zones", right, also)
 
 
-def zones_of(config: "GcpStackConfig") -> tuple[str, ...]:
+def zones_of(config: GcpStackConfig) -> tuple[str, ...]:
     return config.network.zones or zone_names(config.region)[:MIN_ZONES]

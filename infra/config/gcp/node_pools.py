@@ -113,7 +113,7 @@ def workload_room(pools: tuple[NodePoolConfig, ...]) -> Room:
     return largest_room(pool.shape.room for pool in workload)
 
 
-def check_pools(config: "GcpStackConfig") -> Iterator[Finding]:
+def check_pools(config: GcpStackConfig) -> Iterator[Finding]:
     pools = config.cluster.node_pools
     yield from pool_findings(pools)
     for index, pool in enumerate(pools):
@@ -131,7 +131,7 @@ def check_pools(config: "GcpStackConfig") -> Iterator[Finding]:
 
 
 def _check_pool(
-    config: "GcpStackConfig", pool: NodePoolConfig, path: tuple[str | int, ...]
+    config: GcpStackConfig, pool: NodePoolConfig, path: tuple[str | int, ...]
 ) -> Iterator[Finding]:
     if pool.max_surge == pool.max_unavailable == 0:
         yield Finding(
@@ -144,11 +144,11 @@ def _check_pool(
         yield from zone_findings(pool.zones, config.network.zones, path)
 
 
-def check_replicas_fit(config: "GcpStackConfig") -> Iterator[Finding]:
+def check_replicas_fit(config: GcpStackConfig) -> Iterator[Finding]:
     return replica_findings(config, workload_room(config.cluster.node_pools), "machine types")
 
 
-def check_volume_sizes(config: "GcpStackConfig") -> Iterator[Finding]:
+def check_volume_sizes(config: GcpStackConfig) -> Iterator[Finding]:
     if disk_type(config.cluster.node_pools) is not DiskType.HYPERDISK:
         return
     for index, warehouse in enumerate(config.warehouses):

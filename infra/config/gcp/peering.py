@@ -43,7 +43,7 @@ class PeeringConfig(Section):
     )
 
 
-def check_peering(config: "GcpStackConfig") -> Iterator[Finding]:
+def check_peering(config: GcpStackConfig) -> Iterator[Finding]:
     if config.peering and config.network.vpc is not None:
         yield Finding(
             ("peering",),
@@ -64,7 +64,7 @@ def check_peering(config: "GcpStackConfig") -> Iterator[Finding]:
     yield from overlaps(tuple(used_ranges(config)), {"endpoints", "peering"})
 
 
-def used_ranges(config: "GcpStackConfig") -> Iterator[UsedRange]:
+def used_ranges(config: GcpStackConfig) -> Iterator[UsedRange]:
     """Google Cloud refuses a peering between networks with the same addresses."""
     network, offered = config.network, config.endpoints.private_service_connect
     yield network.cidr, ("network", "cidr"), "this deployment's nodes"
@@ -80,7 +80,7 @@ def used_ranges(config: "GcpStackConfig") -> Iterator[UsedRange]:
             yield cidr, ("peering", index, "cidrs", position), f"peering {peering.name}"
 
 
-def check_duplicates(config: "GcpStackConfig") -> Iterator[Finding]:
+def check_duplicates(config: GcpStackConfig) -> Iterator[Finding]:
     names = [peering.name for peering in config.peering]
     places = [(peering.project, peering.network) for peering in config.peering]
     for index, (name, place) in enumerate(zip(names, places, strict=True)):

@@ -48,12 +48,12 @@ class PrivateServiceConnectConfig(Section):
     )
 
 
-def private_dns_name(config: "GcpStackConfig") -> str:
+def private_dns_name(config: GcpStackConfig) -> str:
     """Parent of the services' names in networks that connect over Private Service Connect."""
     return f"{SUBDOMAIN}.{config.endpoints.domain}"
 
 
-def check_private_service_connect(config: "GcpStackConfig") -> Iterator[Finding]:
+def check_private_service_connect(config: GcpStackConfig) -> Iterator[Finding]:
     offered, network = config.endpoints.private_service_connect, config.network
     if offered is None:
         return

@@ -76,7 +76,7 @@ class RetentionConfig(Section):
     )
 
 
-def check_storage(config: "GcpStackConfig") -> Iterator[Finding]:
+def check_storage(config: GcpStackConfig) -> Iterator[Finding]:
     storage, backup_days = config.storage, config.retention.backup_days
     also = (("retention", "backupDays"),)
     for name, days in (
@@ -107,7 +107,7 @@ def check_storage(config: "GcpStackConfig") -> Iterator[Finding]:
         )
 
 
-def check_warehouse_buckets(config: "GcpStackConfig") -> Iterator[Finding]:
+def check_warehouse_buckets(config: GcpStackConfig) -> Iterator[Finding]:
     names, access = config.storage.warehouse_buckets, config.access
     path = ("storage", "warehouseBuckets")
     for index, name in enumerate(names):

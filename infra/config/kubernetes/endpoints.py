@@ -54,7 +54,7 @@ class EndpointsConfig(SharedEndpointsConfig):
         return "/" in (self.tls_secret or "")
 
 
-def check_endpoints(config: "KubernetesStackConfig") -> Iterator[Finding]:
+def check_endpoints(config: KubernetesStackConfig) -> Iterator[Finding]:
     endpoints = config.endpoints
     yield from entrance_findings(endpoints)
     secret, issuer = ("endpoints", "tlsSecret"), ("endpoints", "clusterIssuer")

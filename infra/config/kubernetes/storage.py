@@ -131,7 +131,7 @@ class RetentionConfig(Section):
     )
 
 
-def check_storage(config: "KubernetesStackConfig") -> Iterator[Finding]:
+def check_storage(config: KubernetesStackConfig) -> Iterator[Finding]:
     storage = config.storage
     keys, identity = ("storage", "keysSecret"), ("storage", "serviceAccountAnnotations")
     if storage.keys_secret and storage.service_account_annotations:
@@ -163,7 +163,7 @@ def check_storage(config: "KubernetesStackConfig") -> Iterator[Finding]:
         )
 
 
-def check_pod_identities(config: "KubernetesStackConfig") -> Iterator[Finding]:
+def check_pod_identities(config: KubernetesStackConfig) -> Iterator[Finding]:
     storage = config.storage
     for name in ("keys_secret", "service_account_annotations"):
         if getattr(storage, name):

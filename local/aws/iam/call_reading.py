@@ -59,7 +59,7 @@ def read_call(
         operation, labels = get_service_router(name).match(request)
     except (UnknownServiceError, NotFound, NotImplementedError) as error:
         raise UnreadableCallError(f"{request.method} {request.path} of {service}") from error
-    protocol = determine_request_protocol(service_model, request.content_type)
+    protocol = determine_request_protocol(service_model, request)
     parser = PROTOCOL_PARSERS[protocol](operation)
     params = parser.parse(
         {

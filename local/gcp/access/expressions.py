@@ -54,7 +54,7 @@ def holds(text: str, context: Context) -> bool:
     """A condition that cannot be decided does not hold."""
     try:
         return parse(text)(context) is True
-    except (KeyError, TypeError, AttributeError):
+    except KeyError, TypeError, AttributeError:
         return False
 
 

@@ -34,7 +34,7 @@ def member_of(token: str, now: float) -> str | None:
     try:
         claims = claims_of(token)
         member, expires_at = str(claims["member"]), float(claims["expires_at"])
-    except (ValueError, KeyError, TypeError):
+    except ValueError, KeyError, TypeError:
         return None
     return member if now < expires_at else None
 

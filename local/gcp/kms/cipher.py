@@ -29,5 +29,5 @@ def decrypt(material: bytes, ciphertext: bytes, authenticated: bytes) -> bytes |
     head, nonce, rest = ciphertext[:4], ciphertext[4:16], ciphertext[16:]
     try:
         return AESGCM(material).decrypt(nonce, rest, authenticated + head)
-    except (InvalidTag, ValueError):
+    except InvalidTag, ValueError:
         return None

@@ -158,7 +158,7 @@ async def lines(stream: aiohttp.StreamReader) -> AsyncIterator[bytes]:
 def failure(status: int, answer: bytes) -> ApiError:
     try:
         return failure_of_status(json.loads(answer), status)
-    except (ValueError, AttributeError):
+    except ValueError, AttributeError:
         return ApiError(status, "", answer[:300].decode(errors="replace"))
 
 

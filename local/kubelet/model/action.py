@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TypeAlias
 
 from clickhouse_byoc.local.kubelet.cluster.objects import Json
 
@@ -39,7 +38,7 @@ class Wait:
     for_s: float
 
 
-Action: TypeAlias = HttpGet | TcpConnect | GrpcCheck | RunCommand | Wait
+type Action = HttpGet | TcpConnect | GrpcCheck | RunCommand | Wait
 
 
 @dataclass(frozen=True, kw_only=True)

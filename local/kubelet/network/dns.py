@@ -99,7 +99,7 @@ class DnsServer:
             try:
                 response = await udp(question, server, UPSTREAM_TIMEOUT_S, DNS_PORT)
                 return response.wire or response.to_wire()
-            except (DNSException, OSError):
+            except DNSException, OSError:
                 self._spared_until_s = loop.time() + UPSTREAM_BACKOFF_S
         return empty_response(question, Rcode.SERVFAIL).to_wire()
 
@@ -126,7 +126,7 @@ class DnsServer:
                     break
                 writer.write(struct.pack("!H", len(reply)) + reply)
                 await writer.drain()
-        except (asyncio.IncompleteReadError, ConnectionError):
+        except asyncio.IncompleteReadError, ConnectionError:
             log.debug("a DNS client has gone")
         finally:
             writer.close()

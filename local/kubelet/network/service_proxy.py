@@ -98,7 +98,7 @@ class Listener:
         for _ in range(MAX_ACCEPTS_IN_A_ROW):
             try:
                 client, peer = self._socket.accept()
-            except (BlockingIOError, InterruptedError, ConnectionAbortedError):
+            except BlockingIOError, InterruptedError, ConnectionAbortedError:
                 return
             except OSError as error:
                 log.warning("cannot accept: %s", error)
@@ -162,7 +162,7 @@ async def connect(place: Place, peer: str) -> socket.socket | None:
     try:
         async with asyncio.timeout(CONNECT_TIMEOUT_S):
             await asyncio.get_running_loop().sock_connect(server, (place.ip, place.port))
-    except (OSError, TimeoutError):
+    except OSError, TimeoutError:
         server.close()
         return None
     return server

@@ -205,7 +205,7 @@ class NodeController:
     def _load(self) -> None:
         try:
             record = json.loads(self._file.read_text())
-        except (FileNotFoundError, ValueError):
+        except FileNotFoundError, ValueError:
             return
         self._places = record["places"]
         self._wanted = {entry["name"]: read_node(entry) for entry in record["nodes"]}

@@ -47,7 +47,7 @@ class Addresses:
     def _load(self) -> None:
         try:
             record = json.loads(self._file.read_text())
-        except (FileNotFoundError, ValueError):
+        except FileNotFoundError, ValueError:
             return
         if record.get("network") == str(self._network):
             self._by_uid = dict(record["pods"])

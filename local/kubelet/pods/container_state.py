@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TypeAlias
 
 from clickhouse_byoc.local.kubelet.model.container import Container
 
@@ -29,7 +28,7 @@ class Terminated:
     message: str = ""
 
 
-State: TypeAlias = Waiting | Running | Terminated
+type State = Waiting | Running | Terminated
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -194,7 +194,7 @@ class Slot:
         """Take up the state that an earlier kubelet left; a process that runs is found again."""
         try:
             record = json.loads((self.folder / "state.json").read_text())
-        except (FileNotFoundError, ValueError):
+        except FileNotFoundError, ValueError:
             return
         self.attempt = record["attempt"]
         self.container_id = record["container_id"]

@@ -92,7 +92,7 @@ def environment_of(pid: int) -> dict[str, str]:
     try:
         while not (block := file.read_bytes()) and time.monotonic() < deadline_s:
             time.sleep(POLL_S)
-    except (FileNotFoundError, ProcessLookupError, PermissionError):
+    except FileNotFoundError, ProcessLookupError, PermissionError:
         return {}
     pairs = (entry.partition(b"=") for entry in block.split(b"\0") if b"=" in entry)
     return {os.fsdecode(name): os.fsdecode(value) for name, _, value in pairs}

@@ -119,7 +119,7 @@ def running_program(jail: Jail) -> ProcessId | None:
     try:
         if Path(f"/proc/{pid}/comm").read_text().strip() == "bwrap":
             return None
-    except (FileNotFoundError, ProcessLookupError):
+    except FileNotFoundError, ProcessLookupError:
         return None
     return identify(pid)
 

@@ -61,7 +61,7 @@ def identify(pid: int) -> ProcessId | None:
     """Returns None for a process that has ended, even if it is still a zombie."""
     try:
         fields = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()
-    except (FileNotFoundError, ProcessLookupError):
+    except FileNotFoundError, ProcessLookupError:
         return None
     if fields[0] in "ZX":
         return None

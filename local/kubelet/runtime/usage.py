@@ -96,6 +96,6 @@ def field_bytes(file: str, names: tuple[str, ...]) -> int:
             name, _, rest = line.partition(":")
             if name in names:
                 total += int(rest.split()[0]) * 1024
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return 0
     return total

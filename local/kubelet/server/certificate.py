@@ -41,7 +41,7 @@ def own_pair(folder: Path, address: str) -> Path:
 def is_usable(file: Path, address: str) -> bool:
     try:
         certificate = x509.load_pem_x509_certificate(file.read_bytes())
-    except (FileNotFoundError, ValueError):
+    except FileNotFoundError, ValueError:
         return False
     now = datetime.datetime.now(datetime.UTC)
     names = certificate.extensions.get_extension_for_class(x509.SubjectAlternativeName).value

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from datetime import timedelta
-from typing import TypeVar
 
 from botocore.exceptions import ClientError
 
@@ -13,10 +12,8 @@ from clickhouse_byoc.local.plugins.aws.failures import is_propagation_delay
 
 PROPAGATION_TIMEOUT = timedelta(seconds=30)
 
-Made = TypeVar("Made")
 
-
-def retry_until_role_propagates(aws: Aws, make: Callable[[], Made]) -> Made:
+def retry_until_role_propagates[Made](aws: Aws, make: Callable[[], Made]) -> Made:
     """Call until AWS's services know of a role that was made a moment ago."""
     last: list[ClientError] = []
 

@@ -30,7 +30,7 @@ def message_of(answer: Any) -> str:
         reasons = {entry.get("reason", "") for entry in error.get("errors", ())}
         reason = ", ".join(sorted(reasons)) or error.get("status", "")
         return f"Error {error['code']}: {error['message']}{f', {reason}' if reason else ''}"
-    except (ValueError, KeyError, TypeError):
+    except ValueError, KeyError, TypeError:
         text = answer.data[:300].decode(errors="replace")
         return f"Error {answer.status}: {text or answer.reason}"
 

@@ -133,5 +133,5 @@ def _server(config: Props) -> tuple[str, bytes | None] | None:
             kubeconfig, context=config.get("context"), cluster=config.get("cluster")
         )
         return access.server, access.authority
-    except (PluginError, KubeconfigError):
+    except PluginError, KubeconfigError:
         return None

@@ -1,6 +1,6 @@
 module clickhouse-byoc/local/tools/addons
 
-go 1.26.1
+go 1.27
 
 tool (
 	github.com/letsencrypt/pebble/v2/cmd/pebble

@@ -1,6 +1,6 @@
 module clickhouse-byoc/local/tools/node
 
-go 1.25.0
+go 1.27
 
 godebug default=go1.25
 

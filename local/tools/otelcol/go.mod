@@ -1,6 +1,6 @@
 module clickhouse-byoc/local/tools/otelcol
 
-go 1.26.0
+go 1.27
 
 require (
 	github.com/open-telemetry/opentelemetry-collector-contrib/exporter/clickhouseexporter v0.165.0

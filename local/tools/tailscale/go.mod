@@ -1,6 +1,6 @@
 module clickhouse-byoc/local/tools/tailscale
 
-go 1.26.6
+go 1.27
 
 require (
 	github.com/tailscale/netlink v1.1.1-0.20240822203006-4d49adab4de7

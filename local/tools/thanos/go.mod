@@ -1,6 +1,6 @@
 module clickhouse-byoc/local/tools/thanos
 
-go 1.26.0
+go 1.27
 
 replace (
 	// Pinnning capnp due to https://github.com/thanos-io/thanos/issues/7944

@@ -8,12 +8,12 @@ from __future__ import annotations
 import gzip
 import json
 import zlib
+from compression import zstd
 from concurrent.futures import ThreadPoolExecutor
 
 import httpx
 import lz4.frame
 import pytest
-import zstandard
 
 from clickhouse_byoc.cli.errors import CliError
 from clickhouse_byoc.cli.sql.request import Request
@@ -253,7 +253,7 @@ def test_a_database_is_emptied(ingress, servers):
     [
         ("gzip", gzip.compress),
         ("deflate", zlib.compress),
-        ("zstd", zstandard.compress),
+        ("zstd", zstd.compress),
         ("lz4", lz4.frame.compress),
     ],
 )

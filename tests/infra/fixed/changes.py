@@ -73,7 +73,7 @@ def valid_changes(document: Document, cases: Cases) -> Iterator[tuple[Change, An
 def valid(change: Change, document: Document) -> AnyConfig | None:
     try:
         return parse(change.applied(document))
-    except (ConfigError, KeyError, IndexError):  # or an edit of a section that is not there
+    except ConfigError, KeyError, IndexError:  # or an edit of a section that is not there
         return None
 
 

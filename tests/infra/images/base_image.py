@@ -23,5 +23,5 @@ def base(folder: Path, *env: str) -> Path:
         platform = {"os": "linux", "architecture": architecture}
         entries.append({**image.descriptor, "platform": platform})
     document = {"schemaVersion": 2, "mediaType": INDEX, "manifests": entries}
-    layout.put_manifest("python:3.11", manifest_of(document, INDEX))
+    layout.put_manifest("python:3.14", manifest_of(document, INDEX))
     return layout.folder

@@ -33,7 +33,7 @@ MACHINES = {"amd64": b"\x3e", "arm64": b"\xb7"}
 def layout(tmp_path_factory: pytest.TempPathFactory) -> Layout:
     folder = tmp_path_factory.mktemp("control")
     layout = Layout(folder / "built").create()
-    build(layout, str(base(folder, "PYTHON_VERSION=3.11.18")), version=VERSION, say=print)
+    build(layout, str(base(folder, "PYTHON_VERSION=3.14.8")), version=VERSION, say=print)
     return layout
 
 
@@ -68,7 +68,7 @@ def test_programs_of_workstations_stay_out_and_packages_are_listed(layout: Layou
 
 def test_building_again_gives_the_same_digest(layout: Layout, tmp_path: Path) -> None:
     again = Layout(tmp_path / "again").create()
-    folder = str(base(tmp_path, "PYTHON_VERSION=3.11.18"))
+    folder = str(base(tmp_path, "PYTHON_VERSION=3.14.8"))
     build(again, folder, version=VERSION, architectures=["amd64"], say=print)
     assert next(images(again)) == next(images(layout))
 

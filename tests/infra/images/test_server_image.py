@@ -58,7 +58,7 @@ def short_lock(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 
 def test_it_runs_the_product_and_has_pulumi(pulumi: Path, short_lock: None) -> None:
     layout = Layout(pulumi / "built").create()
-    below = base(pulumi, "PYTHON_VERSION=3.11.18")
+    below = base(pulumi, "PYTHON_VERSION=3.14.8")
     architecture = own_architecture()
     build(
         layout,
@@ -102,7 +102,7 @@ def test_missing_programs_are_named_with_the_way_to_get_them(pulumi: Path) -> No
 def test_another_processor_is_refused(tmp_path: Path) -> None:
     other = "arm64" if own_architecture() == "amd64" else "amd64"
     with pytest.raises(ImageError, match="must be built on such a machine"):
-        server_contents.fill(tmp_path, other, "3.11")
+        server_contents.fill(tmp_path, other, "3.14")
 
 
 def test_pulumi_locks_a_stack_as_the_user_of_the_image(tmp_path: Path) -> None:

@@ -131,6 +131,6 @@ def wait_until_healthy(aws: LocalAws, process: subprocess.Popen[bytes]) -> None:
         try:
             with urllib.request.urlopen(f"{aws.url}/local/healthz", timeout=2):
                 return
-        except (urllib.error.URLError, OSError):
+        except urllib.error.URLError, OSError:
             time.sleep(0.05)
     raise RuntimeError(f"no local AWS at {aws.url} after {READY_WITHIN_S} s")

@@ -131,7 +131,7 @@ def test_nothing_acknowledged_is_lost_when_stopped_under_load(server: Server) ->
         for number in range(100_000):
             try:
                 server.query(f"INSERT INTO load VALUES ({number})")
-            except (OSError, QueryError):
+            except OSError, QueryError:
                 return
             acknowledged.append(number)
 

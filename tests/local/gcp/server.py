@@ -63,6 +63,6 @@ def wait_until_healthy(gcp: LocalGcp, process: subprocess.Popen[bytes]) -> None:
         try:
             with urllib.request.urlopen(f"{gcp.url}/local/healthz", timeout=2):
                 return
-        except (urllib.error.URLError, OSError):
+        except urllib.error.URLError, OSError:
             time.sleep(0.05)
     raise RuntimeError(f"no local Google Cloud at {gcp.url} after {READY_WITHIN_S} s")

@@ -94,7 +94,7 @@ class KubeletProcess:
         assert self.process and self.process.poll() is None, self.log_text
         try:
             return self.get("/healthz") == b"ok"
-        except (urllib.error.URLError, OSError):
+        except urllib.error.URLError, OSError:
             return False
 
     def get(

@@ -65,7 +65,7 @@ def ask(address, path="/", port=8080):
 def answers(address):
     try:
         return ask(address)
-    except (urllib.error.URLError, OSError):
+    except urllib.error.URLError, OSError:
         return None
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import platform
 import signal
 import sys
 from importlib.metadata import version
@@ -134,4 +135,4 @@ def test_about_lists_the_projects_dependencies(project: Project) -> None:
     project.write("")
     text = project.run("about").check()
     assert f"clickhouse-byoc  {version('clickhouse-byoc')}" in text
-    assert "3.11" in text
+    assert platform.python_version() in text

@@ -41,7 +41,7 @@ class MailServer:
         self.server.owner = self
         self.port = self.server.server_address[1]
 
-    def __enter__(self) -> "MailServer":
+    def __enter__(self) -> MailServer:
         threading.Thread(target=self.server.serve_forever, daemon=True).start()
         return self
 

@@ -61,7 +61,7 @@ class OpenIdProvider:
         others = [key_for("enc").as_dict(private=False)] if self.product.has_encryption_key else []
         return [*others, key]
 
-    def __enter__(self) -> "OpenIdProvider":
+    def __enter__(self) -> OpenIdProvider:
         threading.Thread(target=self.server.serve_forever, args=(0.02,), daemon=True).start()
         return self
 

@@ -35,7 +35,7 @@ class HttpKeeperReports:
                 connection.request("GET", "/metrics")
                 response = connection.getresponse()
                 text = response.read().decode(errors="replace")
-        except (OSError, http.client.HTTPException):
+        except OSError, http.client.HTTPException:
             return None
         if response.status != http.HTTPStatus.OK:
             return None

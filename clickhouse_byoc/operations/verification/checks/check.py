@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import dataclass
-from typing import Generic, TypeVar
 
 from clickhouse_byoc.errors import OperationError
 from clickhouse_byoc.operations.verification.plan import Right, missing_rights
@@ -12,11 +11,9 @@ from clickhouse_byoc.operations.verification.results import Verdict, failed, not
 from clickhouse_byoc.operations.verification.scratch import Scratch
 from clickhouse_byoc.operations.verification.site import Site
 
-Seen = TypeVar("Seen")
-
 
 @dataclass(frozen=True, kw_only=True)
-class Check(Generic[Seen]):
+class Check[Seen]:
     name: str
     observe: Callable[[Scratch], Seen]
     judge: Callable[[Seen], Verdict]

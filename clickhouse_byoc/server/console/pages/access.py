@@ -47,7 +47,8 @@ async def show(page: Page, **values: Any) -> Response:
         services=await page.get("/services"),
         scopes=SCOPES,
         modes=MODES,
-        **{"credentials": None} | values,
+        credentials=values.pop("credentials", None),
+        **values,
     )
 
 

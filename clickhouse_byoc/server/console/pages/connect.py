@@ -62,7 +62,7 @@ async def user_names(shown: ServicePage, service: Mapping[str, Any]) -> list[str
     try:
         async with asyncio.timeout(USERS_TIMEOUT_S):
             return [each["name"] for each in await shown.page.get(f"{shown.path}/databaseUsers")]
-    except (RefusedError, TimeoutError):
+    except RefusedError, TimeoutError:
         return []
 
 

@@ -31,7 +31,9 @@ async def keys(page: Opened) -> Response:
 async def show(page: Page, **values: Any) -> Response:
     found = await page.get("/keys")
     roles = describe_roles(await page.find("/roles") or ())
-    return page.render("keys.html", keys=found, roles=roles, **{"made": None} | values)
+    return page.render(
+        "keys.html", keys=found, roles=roles, made=values.pop("made", None), **values
+    )
 
 
 @router.post("")

@@ -36,7 +36,8 @@ async def show(page: Page, **values: Any) -> Response:
         invitations=await page.get("/invitations"),
         roles=describe_roles(await page.find("/roles") or ()),
         permissions=[(each, permission_text(each)) for each in Permission if not each.is_tag],
-        **{"invited": None} | values,
+        invited=values.pop("invited", None),
+        **values,
     )
 
 

@@ -30,7 +30,8 @@ async def show_network(shown: ServicePage, **values: Any) -> Response:
         path=f"{shown.api_path}/network",
         connection=await shown.page.get(f"{shown.path}/connection"),
         private=await shown.page.find(f"{shown.path}/privateEndpointConfig"),
-        **{"values": allowlist_fields(service["ipAccessList"])} | values,
+        values=values.pop("values", allowlist_fields(service["ipAccessList"])),
+        **values,
     )
 
 

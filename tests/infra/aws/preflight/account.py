@@ -58,7 +58,7 @@ class Simulator:
 
     exceptions = SimpleNamespace(NoSuchEntityException=NoSuchEntityError)
 
-    def get_paginator(self, operation: str) -> "Simulator":
+    def get_paginator(self, operation: str) -> Simulator:
         assert operation == "simulate_principal_policy"
         return self
 
