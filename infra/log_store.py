@@ -39,4 +39,6 @@ def log_store(logs: LogsConfig) -> WarehouseConfig:
     # Only what the user has written counts as declared.
     written = logs.model_fields_set & {"memory_gib"}
     services = (ServiceConfig.model_construct(written, **dict(warehouse.services[0])),)
-    return WarehouseConfig.model_construct(set(), **dict(warehouse, services=services))
+    fields = dict(warehouse)
+    fields["services"] = services
+    return WarehouseConfig.model_construct(set(), **fields)

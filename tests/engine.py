@@ -30,7 +30,7 @@ from tests.engine_outputs import computed_outputs
 
 UNKNOWN = rpc.UNKNOWN
 STACK = "pulumi:pulumi:Stack"
-FEATURES = {"secrets", "deletedWith", "aliasSpecs"}
+FEATURES = [f"RESOURCE_MONITOR_FEATURE_{n}" for n in ("SECRETS", "DELETED_WITH", "ALIAS_SPECS")]
 
 Props = dict[str, Any]
 
@@ -260,8 +260,8 @@ class MemoryMonitor:
     def ReadResource(self, request: Any) -> Any:
         raise AssertionError(f"the program reads an existing resource: {request.name}")
 
-    def SupportsFeature(self, request: Any) -> Any:
-        return resource_pb2.SupportsFeatureResponse(hasSupport=request.id in FEATURES)
+    def GetDeploymentInfo(self, request: Any) -> Any:
+        return resource_pb2.DeploymentInfo(supportedFeatures=FEATURES)
 
     def SignalAndWaitForShutdown(self, request: Any) -> Any:
         return empty_pb2.Empty()

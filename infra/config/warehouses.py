@@ -329,7 +329,7 @@ class WarehouseConfig(Section):
         KeeperConfig.model_construct(), description="Keeper cluster of the warehouse"
     )
     volume_gib: int | None = Field(
-        **dict(default_and_limits(WAREHOUSE, "replicaVolume.sizeGib"), default=None),
+        **dict[str, Any](default_and_limits(WAREHOUSE, "replicaVolume.sizeGib"), default=None),
         description="Volume size of a replica in GiB, for metadata and cache. If not set, 100 or"
         " enough for a cache of 4 times the memory",
     )

@@ -102,9 +102,7 @@ def restored(stack: Checkout, under_load: dict[str, Any]) -> Iterator[Client]:
             )
             assert restoring(stack, RESTORED)["copy"] == "Copying"
             service = stack.kube().get(SERVICES, RESTORED, namespace=NAMESPACE)
-            assert service["status"]["phase"] == "Pending", (
-                "servers start once the backup is copied"
-            )
+            assert service["status"]["phase"] == "Pending", "servers start after the copy"
         wait_for(lambda: has_ended(stack, RESTORED), within_s=WITHIN_S, what="a restore")
         settle(stack, RESTORED)  # it admits clients only now
         yield connect(stack, service_address(stack, RESTORED, RESTORED), warehouse=RESTORED)

@@ -14,7 +14,7 @@ from tests.clickhouse.silent_faults import ALL_CASES
 COVERED = {each for case in ALL_CASES.values() for each in case.covers}
 TESTED_OTHERWISE = {
     *("describe_fault", "describe_volume_table"),
-    *("describe_error", "describe_failure", "describe_rule"),
+    *("describe_error", "describe_failure", "describe_rule", "describe_user"),
 }
 """The first is tested by its kinds, and the second on a warehouse with a bucket. The others are not
 about tables."""

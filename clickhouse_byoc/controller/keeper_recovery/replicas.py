@@ -127,7 +127,7 @@ def new_plan(
 
 
 def plan_from(stored: dict[str, Any]) -> PartPlan:
-    return PartPlan(**dict(stored, pieces=[Piece(**piece) for piece in stored["pieces"]]))
+    return PartPlan(**dict[str, Any](stored, pieces=[Piece(**piece) for piece in stored["pieces"]]))
 
 
 def take_steps(recovery: TableRecovery, taken: int) -> None:
