@@ -14,7 +14,7 @@ from pathlib import Path
 from statistics import median
 from tempfile import TemporaryDirectory
 
-import httpx
+import httpx2
 import psutil
 
 from clickhouse_byoc.local.clickhouse.engine import provision
@@ -97,7 +97,7 @@ def cpu_s() -> float:
 
 def send(server: Server, statement: str) -> str:
     url, user = f"http://{server.address}:{HTTP_PORT}/", ("default", DEFAULT_PASSWORD)
-    answer = httpx.post(url, content=statement, auth=user, timeout=TIMEOUT_S, trust_env=False)
+    answer = httpx2.post(url, content=statement, auth=user, timeout=TIMEOUT_S, trust_env=False)
     assert answer.is_success, answer.text
     return answer.text
 

@@ -14,7 +14,7 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
-import httpx
+import httpx2
 from lightkube import Client, KubeConfig
 from lightkube.generic_resource import create_global_resource
 from lightkube.models.meta_v1 import ObjectMeta
@@ -63,7 +63,7 @@ def control_plane(*options: str) -> Iterator[tuple[Client, KubeApi]]:
         tempfile.TemporaryDirectory() as name,
         started_kube_api(Path(name), "gw0", *options) as api,
     ):
-        client = Client(KubeConfig.from_file(api.kubeconfig), timeout=httpx.Timeout(60))
+        client = Client(KubeConfig.from_file(api.kubeconfig), timeout=httpx2.Timeout(60))
         prepare(client)
         yield client, api
 

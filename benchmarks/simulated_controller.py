@@ -13,7 +13,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from datetime import timedelta
 
-import httpx
+import httpx2
 from lightkube import Client
 from prometheus_client import CollectorRegistry
 
@@ -125,7 +125,7 @@ def count_requests(client: Client) -> Counter[str]:
     counts: Counter[str] = Counter()
     lock = threading.Lock()
 
-    def count(request: httpx.Request) -> None:
+    def count(request: httpx2.Request) -> None:
         if "/leases" not in request.url.path:
             with lock:
                 counts["reads" if request.method == "GET" else "writes"] += 1

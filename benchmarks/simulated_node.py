@@ -13,7 +13,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 
-import httpx
+import httpx2
 from lightkube import Client, KubeConfig
 from lightkube.core.exceptions import ApiError
 from lightkube.models.meta_v1 import ObjectMeta
@@ -52,7 +52,7 @@ class FakeNode:
 
     def advance(self, pod: Document) -> None:
         meta, name = pod["metadata"], pod["metadata"]["name"]
-        with suppress(ApiError, httpx.HTTPError):
+        with suppress(ApiError, httpx2.HTTPError):
             if "deletionTimestamp" in meta:
                 self.client.delete(Pod, name, namespace=NAMESPACE, grace_period=0)
             elif not pod["spec"].get("nodeName"):
@@ -62,7 +62,7 @@ class FakeNode:
                 threading.Timer(self.start_s, self.be_up, (name,)).start()
 
     def be_up(self, name: str) -> None:
-        with suppress(ApiError, httpx.HTTPError):
+        with suppress(ApiError, httpx2.HTTPError):
             self.faker.report(name, ready_status(next(self.addresses)))
 
 

@@ -17,7 +17,7 @@ from datetime import UTC, datetime, timedelta
 from typing import Any
 from urllib.parse import parse_qs
 
-import httpx
+import httpx2
 import numpy as np
 from prometheus_client import CollectorRegistry
 
@@ -60,17 +60,17 @@ class MemoryMetrics:
     bytes_sent: int = 0
 
     def client(self) -> Prometheus:
-        transport = httpx.MockTransport(self.answer)
-        return Prometheus("http://prometheus", client=httpx.Client(transport=transport))
+        transport = httpx2.MockTransport(self.answer)
+        return Prometheus("http://prometheus", client=httpx2.Client(transport=transport))
 
-    def answer(self, request: httpx.Request) -> httpx.Response:
+    def answer(self, request: httpx2.Request) -> httpx2.Response:
         began_s = time.process_time()
         form = {name: found[0] for name, found in parse_qs(request.content.decode()).items()}
         content = json.dumps(
             {"status": "success", "data": {"resultType": "matrix", "result": [*self.series(form)]}}
         ).encode()
         self.bytes_sent += len(content)
-        response = httpx.Response(200, content=content)
+        response = httpx2.Response(200, content=content)
         self.own.spent_s += time.process_time() - began_s
         return response
 

@@ -7,7 +7,7 @@ from collections.abc import Callable, Mapping
 from contextlib import suppress
 from typing import Any
 
-import httpx
+import httpx2
 from lightkube import Client
 from lightkube.types import on_error_retry
 
@@ -22,7 +22,7 @@ class WatchCache:
     """Starts with the existing objects, and resumes a watch that was interrupted."""
 
     def __init__(self, client: Client, kind: str, hear: Hear = lambda document: None) -> None:
-        patient = httpx.Timeout(10, read=None)
+        patient = httpx2.Timeout(10, read=None)
         self.client = Client(client.config, timeout=patient)
         self.kind, self.hear = kind, hear
         self.documents: dict[str, Document] = {}
@@ -30,7 +30,7 @@ class WatchCache:
 
     def run(self) -> None:
         resource = RESOURCES[self.kind]
-        with suppress(httpx.TransportError):  # the API server has ended, and so has the benchmark
+        with suppress(httpx2.TransportError):  # the API server has ended, and so has the benchmark
             # Without a version, the watch of a kind that does not change times out on etcd 3.4.
             for event, found in self.client.watch(
                 resource, namespace=NAMESPACE, resource_version="0", on_error=on_error_retry

@@ -24,6 +24,7 @@ LAYERS = (
             "Accounts",
             "ApiAccess",
             "Boundary",
+            "BucketRoles",
             "CiAccounts",
             "CiRoles",
             "DeploymentRoles",

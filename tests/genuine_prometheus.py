@@ -10,7 +10,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 
-import httpx
+import httpx2
 import yaml
 
 from tests.programs import program
@@ -71,6 +71,6 @@ def open_metrics(past: Iterable[PastSeries]) -> str:
 
 def is_ready(url: str) -> bool:
     try:
-        return httpx.get(f"{url}/-/ready").status_code == httpx.codes.OK
-    except httpx.HTTPError:
+        return httpx2.get(f"{url}/-/ready").status_code == httpx2.codes.OK
+    except httpx2.HTTPError:
         return False

@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator
 from contextlib import ExitStack, contextmanager
 from pathlib import Path
 
-import httpx
+import httpx2
 
 from benchmarks.monitoring_memory.measuring import (
     program_path,
@@ -115,4 +115,4 @@ def querier(plan: Run, folder: Path, *sidecars: str) -> Iterator[Prometheus]:
             ]
             running.enter_context(run_container(plan, name, [program_path(THANOS), *argv]))
             wait_until_ready(f"http://{address}:10902")
-        yield Prometheus(f"http://{query}:10902", client=httpx.Client(timeout=120))
+        yield Prometheus(f"http://{query}:10902", client=httpx2.Client(timeout=120))

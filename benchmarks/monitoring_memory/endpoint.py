@@ -6,7 +6,7 @@ import sys
 import time
 from pathlib import Path
 
-import httpx
+import httpx2
 
 from benchmarks.monitoring_memory.measuring import (
     run_container,
@@ -48,7 +48,7 @@ def measure_endpoint(services: int, folder: Path) -> None:
             wait_for_series(f"http://{address}:8080/metrics", "byoc_metrics_endpoint")
             url = f"http://{address}:{METRICS_ENDPOINT_PORT}/metrics"
             for _ in range(3):
-                with httpx.Client(trust_env=False, timeout=120) as client:
+                with httpx2.Client(trust_env=False, timeout=120) as client:
                     text = client.get(url, headers={"Authorization": "Bearer token"}).text
                 if text.count("hostname=") != OFFERED_OF_REPLICA * len(replicas):
                     raise SystemExit(f"the page is not complete: {text[:200]}")

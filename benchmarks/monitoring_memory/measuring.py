@@ -9,7 +9,7 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager, suppress
 from typing import Any
 
-import httpx
+import httpx2
 import psutil
 from lightkube.utils.quantity import parse_quantity
 
@@ -74,8 +74,8 @@ def wait_until_ready(url: str) -> None:
 
 def wait_for_series(url: str, service: str) -> None:
     def exist() -> bool:
-        with suppress(httpx.TransportError):
-            return service in httpx.get(url, trust_env=False).text
+        with suppress(httpx2.TransportError):
+            return service in httpx2.get(url, trust_env=False).text
         return False
 
     wait_for(exist, within_s=15, what=f"series of {service} at {url}")

@@ -1,8 +1,7 @@
 """A pool of HTTP connections that threads can share.
 
-The pool of httpcore 1 can close a connection that another thread has begun to use
-(https://github.com/encode/httpcore/issues/1110). That request then waits for its timeout, or reads
-from the next socket that gets the same file descriptor.
+The pool of httpcore2 keeps the connection of a response that nobody closes, and lightkube drops a
+watch without closing it. In this pool, such a connection goes with its response.
 """
 
 from __future__ import annotations
@@ -13,55 +12,57 @@ from contextlib import ExitStack
 from threading import Lock
 from weakref import WeakSet
 
-import httpx
+import httpx2
 
 MAX_IDLE = 32
 
 
 def shared_client(
     *,
-    timeout: httpx.Timeout,
+    timeout: httpx2.Timeout,
     base_url: str = "",
     verify: ssl.SSLContext | bool = True,
     proxy: str | None = None,
     trust_env: bool = True,
-) -> httpx.Client:
-    """Returns a client that threads can share. The options are those of `httpx.Client`."""
-    tls = httpx.create_ssl_context(verify, trust_env=trust_env)
-    pool = Pool(lambda: ClientTransport(httpx.Client(verify=tls, proxy=proxy, trust_env=trust_env)))
-    return httpx.Client(base_url=base_url, timeout=timeout, transport=pool)
+) -> httpx2.Client:
+    """Returns a client that threads can share. The options are those of `httpx2.Client`."""
+    tls = httpx2.create_ssl_context(verify, trust_env=trust_env)
+    pool = Pool(
+        lambda: ClientTransport(httpx2.Client(verify=tls, proxy=proxy, trust_env=trust_env))
+    )
+    return httpx2.Client(base_url=base_url, timeout=timeout, transport=pool)
 
 
-class ClientTransport(httpx.BaseTransport):
-    """httpx reads the proxies of the environment only for a client without a given transport."""
+class ClientTransport(httpx2.BaseTransport):
+    """httpx2 reads the proxies of the environment only for a client without a given transport."""
 
-    def __init__(self, client: httpx.Client) -> None:
+    def __init__(self, client: httpx2.Client) -> None:
         self._client = client
 
-    def handle_request(self, request: httpx.Request) -> httpx.Response:
+    def handle_request(self, request: httpx2.Request) -> httpx2.Response:
         return self._client.send(request, stream=True)
 
     def close(self) -> None:
         self._client.close()
 
 
-class Pool(httpx.BaseTransport):
+class Pool(httpx2.BaseTransport):
     """Lends each request a transport of its own until the response is closed. No other thread
     therefore touches the connections of that transport."""
 
-    def __init__(self, new_transport: Callable[[], httpx.BaseTransport]) -> None:
+    def __init__(self, new_transport: Callable[[], httpx2.BaseTransport]) -> None:
         self._new_transport = new_transport
         self._lock = Lock()
-        self._idle: list[httpx.BaseTransport] = []
-        self._lent: WeakSet[httpx.BaseTransport] = WeakSet()
+        self._idle: list[httpx2.BaseTransport] = []
+        self._lent: WeakSet[httpx2.BaseTransport] = WeakSet()
         """The references are weak, because lightkube drops a watch without closing it."""
 
-    def handle_request(self, request: httpx.Request) -> httpx.Response:
+    def handle_request(self, request: httpx2.Request) -> httpx2.Response:
         with ExitStack() as cleanup:
             transport = self._lend()
             cleanup.callback(self._take_back, transport)
             response = transport.handle_request(request)
-            assert isinstance(response.stream, httpx.SyncByteStream)
+            assert isinstance(response.stream, httpx2.SyncByteStream)
             cleanup.callback(response.stream.close)
             response.stream = Body(response.stream, cleanup.pop_all())
             return response
@@ -74,13 +75,13 @@ class Pool(httpx.BaseTransport):
         for transport in transports:
             transport.close()
 
-    def _lend(self) -> httpx.BaseTransport:
+    def _lend(self) -> httpx2.BaseTransport:
         with self._lock:
             transport = self._idle.pop() if self._idle else self._new_transport()
             self._lent.add(transport)
             return transport
 
-    def _take_back(self, transport: httpx.BaseTransport) -> None:
+    def _take_back(self, transport: httpx2.BaseTransport) -> None:
         with self._lock:
             is_kept = transport in self._lent and len(self._idle) < MAX_IDLE
             self._lent.discard(transport)
@@ -90,8 +91,8 @@ class Pool(httpx.BaseTransport):
             transport.close()
 
 
-class Body(httpx.SyncByteStream):
-    def __init__(self, stream: httpx.SyncByteStream, cleanup: ExitStack) -> None:
+class Body(httpx2.SyncByteStream):
+    def __init__(self, stream: httpx2.SyncByteStream, cleanup: ExitStack) -> None:
         self._stream = stream
         self._cleanup = cleanup
 

@@ -1,6 +1,6 @@
 """Splits the answers of servers into lines.
 
-`str.splitlines` and httpx's `iter_lines` also split at characters such as U+0085, which JSON and
+`str.splitlines` and httpx2's `iter_lines` also split at characters such as U+0085, which JSON and
 TabSeparated do not escape.
 """
 

@@ -46,5 +46,5 @@ def configure_logs(*, level: str = "INFO") -> None:
     root = logging.getLogger()
     root.handlers = [handler]
     root.setLevel(level)
-    for name in ("httpx", "httpcore", "asyncio", "botocore", "google", "urllib3", "alembic"):
+    for name in ("httpx2", "httpcore2", "asyncio", "botocore", "google", "urllib3", "alembic"):
         logging.getLogger(name).setLevel(logging.WARNING)

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-import httpx
+import httpx2
 import structlog
 
 from clickhouse_byoc.common.connection_pool import shared_client
@@ -35,11 +35,11 @@ class Prometheus:
     """`history` is a Thanos querier, which also has samples that Prometheus has deleted."""
 
     def __init__(
-        self, url: str, *, client: httpx.Client | None = None, history: Prometheus | None = None
+        self, url: str, *, client: httpx2.Client | None = None, history: Prometheus | None = None
     ) -> None:
         self.url = url.rstrip("/")
         self.history = history
-        self.client = client or shared_client(timeout=httpx.Timeout(TIMEOUT_S, connect=3))
+        self.client = client or shared_client(timeout=httpx2.Timeout(TIMEOUT_S, connect=3))
 
     def range(self, query: str, *, start_s: int, end_s: int, step_s: int) -> Iterator[Series]:
         """Uses POST, because the names of many services do not fit into a URL."""
@@ -76,7 +76,7 @@ class Prometheus:
                 if reply.is_error:
                     raise MetricsError(f"{url} returned {reply.status_code}: {text[:300]}")
                 return text
-        except httpx.HTTPError as error:
+        except httpx2.HTTPError as error:
             raise MetricsError(
                 f"Prometheus at {self.url} does not respond: {error or type(error).__name__}"
             ) from error
@@ -104,7 +104,7 @@ class Prometheus:
             with self.client.stream(method, f"{self.url}{path}", data=form) as reply:
                 body = read_limited(reply)
                 code = reply.status_code
-        except httpx.HTTPError as error:
+        except httpx2.HTTPError as error:
             raise MetricsError(
                 f"Prometheus at {self.url} does not respond: {error or type(error).__name__}"
             ) from error
@@ -120,7 +120,7 @@ class Prometheus:
         return document
 
 
-def read_limited(reply: httpx.Response) -> bytes:
+def read_limited(reply: httpx2.Response) -> bytes:
     parts, size = [], 0
     for part in reply.iter_bytes():
         size += len(part)

@@ -15,7 +15,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from urllib.parse import parse_qs
 
-import httpx
+import httpx2
 
 from clickhouse_byoc.common.kubeconfig import open_http_of_pod
 
@@ -39,7 +39,7 @@ def main() -> None:
     with open_http_of_pod(os.environ) as http:
         try:
             sys.stderr.write(f"{follow_settings(http, asked, os.environ)}\n")
-        except httpx.HTTPError as error:
+        except httpx2.HTTPError as error:
             sys.exit(f"The router's state cannot be checked, so it does not start: {error}")
 
 
@@ -58,7 +58,7 @@ def joining_key(key: str) -> str:
 
 
 def follow_settings(
-    http: httpx.Client, asked: argparse.Namespace, environment: Mapping[str, str]
+    http: httpx2.Client, asked: argparse.Namespace, environment: Mapping[str, str]
 ) -> str:
     """Returns what it has done. An identity without a digest is kept, because its key may have
     expired. With flow logs it is not: Tailscale has stopped such a router for good."""

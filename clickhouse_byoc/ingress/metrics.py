@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-import httpx
+import httpx2
 from prometheus_client import CollectorRegistry, Counter, Gauge
 
 
@@ -31,7 +31,7 @@ class Metrics:
 def proxy_metrics(socket: str) -> bytes:
     """The page of the proxy's exporter; empty while the proxy is not running."""
     try:
-        with httpx.Client(transport=httpx.HTTPTransport(uds=socket), timeout=5) as http:
+        with httpx2.Client(transport=httpx2.HTTPTransport(uds=socket), timeout=5) as http:
             return http.get("http://proxy/metrics").content
-    except httpx.HTTPError:  # the proxy's series are then absent
+    except httpx2.HTTPError:  # the proxy's series are then absent
         return b""

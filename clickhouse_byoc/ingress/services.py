@@ -6,7 +6,7 @@ import threading
 from dataclasses import replace
 from datetime import timedelta
 
-import httpx
+import httpx2
 
 from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.model import Front
@@ -28,7 +28,7 @@ HEADLESS = "None"
 
 
 class Services:
-    def __init__(self, http: httpx.Client, namespace: str) -> None:
+    def __init__(self, http: httpx2.Client, namespace: str) -> None:
         self.changed = threading.Event()
         self.routed: dict[str, RoutedService] = {}
         self.addresses: dict[str, str] = {}

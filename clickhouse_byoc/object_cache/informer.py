@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from datetime import timedelta
 from typing import Any
 
-import httpx
+import httpx2
 import structlog
 
 from clickhouse_byoc.common.kubeconfig.paging import list_pages
@@ -72,7 +72,7 @@ class Informer:
         self,
         scope: Scope,
         store: ObjectStore,
-        http: httpx.Client,
+        http: httpx2.Client,
         url: Url,
         tell: ChangeListener,
         seconds: Callable[[], float] = time.monotonic,
@@ -88,7 +88,7 @@ class Informer:
         self.lists = self.breaks = self.in_vain = 0
         self.synced = threading.Event()
         self.stopping = threading.Event()
-        self.stream: httpx.Response | None = None
+        self.stream: httpx2.Response | None = None
         self.thread = threading.Thread(
             target=self.run, name=f"watch {scope.kind} {scope.namespace}", daemon=True
         )
@@ -124,7 +124,7 @@ class Informer:
             return True
         except TooOldError:
             self.version = None
-        except (httpx.HTTPError, WatchError, ValueError) as error:
+        except (httpx2.HTTPError, WatchError, ValueError) as error:
             if self.in_vain >= MAX_TRIES_PER_VERSION:
                 self.version = None
             self.record_interruption(error)
@@ -195,7 +195,7 @@ class Informer:
             "timeoutSeconds": str(int(WATCH_TIMEOUT.total_seconds())),
             **self.scope.selectors,
         }
-        timeout = httpx.Timeout(10, read=READ_TIMEOUT.total_seconds())
+        timeout = httpx2.Timeout(10, read=READ_TIMEOUT.total_seconds())
         with self.http.stream("GET", self.url, params=asked, timeout=timeout) as response:
             response.raise_for_status()
             self.stream = response
@@ -223,7 +223,7 @@ class Informer:
 def translate_gone() -> Iterator[None]:
     try:
         yield
-    except httpx.HTTPStatusError as error:
+    except httpx2.HTTPStatusError as error:
         if error.response.status_code == GONE:
             raise TooOldError from error
         raise
@@ -234,7 +234,7 @@ def pause_after(failures: int) -> timedelta:
     return min(doubled, MAX_RETRY_DELAY)
 
 
-def hang_up(response: httpx.Response) -> None:
+def hang_up(response: httpx2.Response) -> None:
     """Wakes a thread that is waiting for the next line."""
     stream = response.extensions.get("network_stream")
     connection = stream.get_extra_info("socket") if stream else None

@@ -10,7 +10,7 @@ from threading import Lock
 from typing import TYPE_CHECKING, Any, cast
 from urllib.parse import quote
 
-import httpx
+import httpx2
 
 from clickhouse_byoc.common.kubeconfig.api_errors import status_of, translate_errors
 from clickhouse_byoc.common.kubeconfig.lightkube_clients import lightkube_client
@@ -105,7 +105,7 @@ class Cluster:
     ) -> None:
         """`headers` are sent with every request."""
         self.connection = client if isinstance(client, Connection) else connection_of(client)
-        self._headers = httpx.Headers(list(headers))
+        self._headers = httpx2.Headers(list(headers))
         self.connection.requests.headers.update(self._headers)
 
     def acting_as(self, user: str, groups: Sequence[str] = ()) -> Cluster:
@@ -182,7 +182,7 @@ class Cluster:
         with translate_errors(f"create {kind.name} {name}"):
             try:
                 return self._write("POST", self._path(kind, namespace), kind.with_type(document))
-            except httpx.HTTPStatusError as error:
+            except httpx2.HTTPStatusError as error:
                 if status_of(error).get("reason") != ALREADY_EXISTS:
                     raise
                 raise AlreadyExistsError(
@@ -241,9 +241,9 @@ class Cluster:
             response.raise_for_status()
             yield from stream_lines(response.iter_text())
 
-    def http(self) -> httpx.Client:
+    def http(self) -> httpx2.Client:
         """A client for other requests to the API server, with the same identity."""
-        client = self.connection.new_client(httpx.Timeout(10, read=None))
+        client = self.connection.new_client(httpx2.Timeout(10, read=None))
         client.headers.update(self._headers)
         return client
 

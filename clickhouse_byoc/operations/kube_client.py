@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-import httpx
+import httpx2
 
 from clickhouse_byoc.common.kubeconfig.access import ApiAccess
 from clickhouse_byoc.common.kubeconfig.context import Context
@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 @dataclass(frozen=True, kw_only=True)
 class Connection:
     access: ApiAccess
-    requests: httpx.Client
+    requests: httpx2.Client
     """Shared by all short requests."""
     dry_run: bool = False
 
@@ -32,7 +32,7 @@ class Connection:
     def context(self) -> Context:
         return self.access.context
 
-    def new_client(self, timeout: httpx.Timeout = TIMEOUT) -> httpx.Client:
+    def new_client(self, timeout: httpx2.Timeout = TIMEOUT) -> httpx2.Client:
         return http_client(self.access, timeout)
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import ipaddress
 
-import httpx
+import httpx2
 
 from clickhouse_byoc.common.connection_pool import shared_client
 from clickhouse_byoc.common.prometheus import TIMEOUT_S, Prometheus
@@ -37,7 +37,7 @@ def connect_pod(
     cluster: Cluster, pod: Document, port: int, history: Prometheus | None = None
 ) -> Prometheus:
     name, address = pod["metadata"]["name"], pod["status"]["podIP"]
-    timeout = httpx.Timeout(TIMEOUT_S, connect=10)
+    timeout = httpx2.Timeout(TIMEOUT_S, connect=10)
     if ipaddress.ip_address(address).is_loopback:
         client = shared_client(timeout=timeout, trust_env=False)
     else:

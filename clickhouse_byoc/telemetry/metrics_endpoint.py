@@ -16,7 +16,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from typing import Any
 
-import httpx
+import httpx2
 import structlog
 from prometheus_client import CONTENT_TYPE_LATEST, CollectorRegistry, Counter
 
@@ -81,7 +81,7 @@ class Page:
                 if reply.is_error:
                     raise MetricsError(f"{url} returned {reply.status_code}")
                 yield from stream_lines(reply.iter_text())
-        except httpx.HTTPError as error:
+        except httpx2.HTTPError as error:
             raise MetricsError(f"{url} does not respond: {error!r}") from error
 
 

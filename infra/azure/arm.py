@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any
 
-import httpx
+import httpx2
 
 from clickhouse_byoc.clouds.azure.endpoints import RESOURCE_MANAGER, endpoint
 from clickhouse_byoc.clouds.azure.identity import (
@@ -20,7 +20,7 @@ from clickhouse_byoc.common.http_statuses import TRANSIENT_STATUSES
 from clickhouse_byoc.infra.environment import Environment
 
 Document = Mapping[str, Any]
-TIMEOUT = httpx.Timeout(30, connect=5)
+TIMEOUT = httpx2.Timeout(30, connect=5)
 MAX_ATTEMPTS = 4
 MAX_PAUSE_S = 30
 API_VERSIONS = {
@@ -59,7 +59,7 @@ class Arm:
     """A path is a resource ID or a collection. Its type decides the API version, unless the query
     has `api-version`. Every call raises ArmError."""
 
-    http: httpx.Client
+    http: httpx2.Client
     token: Callable[[], str]
     pause: Callable[[float], None] = time.sleep
 
@@ -81,7 +81,7 @@ class Arm:
         yield from page.get("value") or ()
         while link := page.get("nextLink"):
             # Only the path of the link is used, so the token goes to no other host.
-            page = self.send("GET", httpx.URL(link).raw_path.decode())
+            page = self.send("GET", httpx2.URL(link).raw_path.decode())
             yield from page.get("value") or ()
 
     def post(self, path: str, body: Document) -> Document:
@@ -96,7 +96,7 @@ class Arm:
     ) -> Document:
         """Use this only for calls that are safe to repeat. It does not wait for a long-running
         operation."""
-        parameters = httpx.QueryParams({"api-version": api_version(path), **(query or {})})
+        parameters = httpx2.QueryParams({"api-version": api_version(path), **(query or {})})
         return self.send(method, f"{path}?{parameters}", body)
 
     def send(self, method: str, target: str, body: Document | None = None) -> Document:
@@ -106,7 +106,7 @@ class Arm:
             headers = {"Authorization": f"Bearer {self.token()}"}
             try:
                 answer = self.http.request(method, target, json=body, headers=headers)
-            except httpx.HTTPError as error:
+            except httpx2.HTTPError as error:
                 raise ArmError(f"{self.http.base_url.host} did not respond: {error}") from error
             if answer.status_code not in TRANSIENT_STATUSES or attempt == MAX_ATTEMPTS:
                 break
@@ -124,7 +124,7 @@ def api_version(path: str) -> str:
     return API_VERSIONS.get(type_) or API_VERSIONS.get(provider, CORE_API_VERSION)
 
 
-def document_of(answer: httpx.Response) -> Document:
+def document_of(answer: httpx2.Response) -> Document:
     try:
         document: Document = answer.json()
     except ValueError:
@@ -156,7 +156,7 @@ def client_of(root: str, credential: Credential) -> Arm:
             raise ArmError(str(error)) from error
 
     trusted = credential.environment.get("SSL_CERT_FILE")
-    proxies, _ = transport(httpx.URL(root).host, credential.environment)
+    proxies, _ = transport(httpx2.URL(root).host, credential.environment)
     http = shared_client(
         base_url=root,
         timeout=TIMEOUT,

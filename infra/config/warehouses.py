@@ -1,7 +1,7 @@
 """Warehouses and services. contract/declared/keys.py has the field of each key."""
 
 from enum import StrEnum
-from typing import Annotated
+from typing import Annotated, Any
 from zoneinfo import available_timezones
 
 from pydantic import AfterValidator, Field

@@ -32,6 +32,7 @@ NAME = "clickhouse-byoc/control"
 APP = Path("app")
 PLACE = f"/{APP}"
 ARCHITECTURES = ("amd64", "arm64")
+OLDEST_PYTHON = (3, 14)
 PYTHON_VERSION = "PYTHON_VERSION"
 """Official Python images set this variable to their version."""
 
@@ -171,11 +172,18 @@ def add_bytecode(layout: Layout, base: Base, root: Path, python: str) -> str:
     return ""
 
 
+def supported(python: str) -> str:
+    if tuple(map(int, python.split("."))) < OLDEST_PYTHON:
+        oldest = ".".join(map(str, OLDEST_PYTHON))
+        raise ImageError(f"the base image has Python {python}, and the programs need {oldest}")
+    return python
+
+
 def python_of(base: Base) -> str:
     for variable in base.config["config"].get("Env") or ():
         name, _, value = variable.partition("=")
         if name == PYTHON_VERSION:
-            return ".".join(value.split(".")[:2])
+            return supported(".".join(value.split(".")[:2]))
     raise ImageError(
         f"{PYTHON_VERSION} is not set in the base image, so its Python version is unknown"
     )

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 
-import httpx
+import httpx2
 
 from clickhouse_byoc.common.kubeconfig import open_http, select_context
 from clickhouse_byoc.common.kubeconfig.api_errors import Remedies, translate_errors
@@ -28,7 +28,7 @@ REMEDIES = Remedies(
 class Api:
     """All methods raise OperationError."""
 
-    http: httpx.Client
+    http: httpx2.Client
 
     def find(self, path: str) -> Document | None:
         try:

@@ -10,7 +10,7 @@ from functools import cached_property
 from pathlib import Path
 from typing import Any
 
-import httpx
+import httpx2
 
 from clickhouse_byoc.local.prometheus.targets import node_targets, pod_targets
 from clickhouse_byoc.local.prometheus.translation import Search
@@ -30,11 +30,11 @@ class Api:
     token_file: Path
 
     @cached_property
-    def http(self) -> httpx.Client:
+    def http(self) -> httpx2.Client:
         """Keeps its connection: a TLS handshake costs more than the request."""
         trust = ssl.create_default_context(cafile=str(self.ca_file))
-        limits = httpx.Limits(keepalive_expiry=None)
-        return httpx.Client(base_url=self.server, verify=trust, timeout=TIMEOUT_S, limits=limits)
+        limits = httpx2.Limits(keepalive_expiry=None)
+        return httpx2.Client(base_url=self.server, verify=trust, timeout=TIMEOUT_S, limits=limits)
 
     def items(self, path: str) -> list[Object]:
         token = self.token_file.read_text().strip()  # each time, because the kubelet renews it

@@ -18,7 +18,7 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from types import FrameType
 
-import httpx
+import httpx2
 import yaml
 
 from clickhouse_byoc.local.prometheus.discovery import (
@@ -92,7 +92,7 @@ def discover_once(search: Search, api: Api, folder: Path) -> None:
     """Write the targets of one search; without an answer the last ones stay."""
     try:
         write_if_changed(search.file(folder), found_targets(search, api))
-    except (OSError, httpx.HTTPError, ValueError) as error:
+    except (OSError, httpx2.HTTPError, ValueError) as error:
         print(f"discovery of {search.role}: {error}", file=sys.stderr, flush=True)  # noqa: T201
 
 

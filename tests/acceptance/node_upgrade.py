@@ -16,7 +16,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-import httpx
+import httpx2
 import yaml
 
 from clickhouse_byoc.cli.connection import services_of
@@ -33,7 +33,7 @@ MAX_OUTAGE_S, PAUSE_S, REQUEST_TIMEOUT_S = 30.0, 1.0, 10.0
 class Client:
     """Keeps its connection, and opens another one when that ends."""
 
-    http: httpx.Client
+    http: httpx2.Client
     clock: Callable[[], float] = time.monotonic
     acknowledged: set[int] = field(default_factory=set)
     failures: int = 0
@@ -49,7 +49,7 @@ class Client:
             try:
                 self.run(f"INSERT INTO {TABLE} VALUES ({number})")
                 self.acknowledged.add(number)
-            except httpx.HTTPError as error:  # it counts towards the outage
+            except httpx2.HTTPError as error:  # it counts towards the outage
                 self.failures += 1
                 print(f"insert {number}: {error!r}", file=sys.stderr)
             now = self.clock()
@@ -71,7 +71,7 @@ def main(stack: str) -> int:
     password = subprocess.check_output(create, text=True).strip()
     before, url = nodes(services.cluster), f"https://{endpoint.host}:{endpoint.port}"
     request_upgrade(Path(f"Pulumi.{stack}.yaml"))
-    with httpx.Client(base_url=url, auth=(USER, password), timeout=REQUEST_TIMEOUT_S) as http:
+    with httpx2.Client(base_url=url, auth=(USER, password), timeout=REQUEST_TIMEOUT_S) as http:
         client = Client(http=http)
         client.run(f"CREATE TABLE {TABLE} (n UInt32) ORDER BY n")
         with subprocess.Popen([BYOC, "up", "--yes", "--stack", stack], stdout=sys.stderr) as up:

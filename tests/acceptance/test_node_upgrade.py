@@ -5,7 +5,7 @@ import re
 from dataclasses import replace
 from pathlib import Path
 
-import httpx
+import httpx2
 import pytest
 import yaml
 
@@ -22,14 +22,14 @@ def client_after(*, down: range = range(0), lost: str = "") -> Client:
     """Has sent an insert each second for a minute."""
     rows = []
 
-    def answer(request: httpx.Request) -> httpx.Response:
+    def answer(request: httpx2.Request) -> httpx2.Response:
         if inserted := re.search(r"VALUES \((\d+)\)", request.content.decode()):
             if int(inserted[1]) in down:
-                raise httpx.ConnectError("refused")
+                raise httpx2.ConnectError("refused")
             rows.append(inserted[1])
-        return httpx.Response(200, text="\n".join(row for row in rows if row != lost))
+        return httpx2.Response(200, text="\n".join(row for row in rows if row != lost))
 
-    http = httpx.Client(base_url="http://127.0.0.1", transport=httpx.MockTransport(answer))
+    http = httpx2.Client(base_url="http://127.0.0.1", transport=httpx2.MockTransport(answer))
     client, turns = Client(http=http, clock=itertools.count().__next__), itertools.count()
     client.write_while(lambda: next(turns) < 60)
     return client

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-import httpx
+import httpx2
 import pytest
 from lightkube import Client, KubeConfig
 from lightkube.core.exceptions import ApiError
@@ -109,7 +109,7 @@ class Play:
 def play_on(api: KubeApi) -> Play:
     """The API server with our kinds, the namespace, and a warehouse `main` with its passwords."""
     config = KubeConfig.from_file(api.kubeconfig)
-    client = Client(config=config, field_manager="test", timeout=httpx.Timeout(20))
+    client = Client(config=config, field_manager="test", timeout=httpx2.Timeout(20))
     play = Play(client=client)
     for document in crd_documents():
         ignoring_conflict(lambda document=document: create_crd(client, document))

@@ -9,7 +9,7 @@ from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
 
-import httpx
+import httpx2
 import pytest
 from rich.console import Console
 
@@ -184,12 +184,12 @@ SQL_PORT = 18_123
 POD = "main-primary-k3x9q2-0"
 
 
-def forwarded(api: ForwardingApi, pod: str = POD) -> tuple[httpx.Client, Target]:
+def forwarded(api: ForwardingApi, pod: str = POD) -> tuple[httpx2.Client, Target]:
     end = PodPort(namespace="clickhouse", pod=pod, port=SQL_PORT)
     target = Target(
         base=f"http://{pod}:{SQL_PORT}/", through=end, user="default", password=PASSWORD
     )
-    return client_through(lambda: httpx.Client(base_url=api.url, trust_env=False), end), target
+    return client_through(lambda: httpx2.Client(base_url=api.url, trust_env=False), end), target
 
 
 def test_from_outside_the_api_server_forwards_the_port_of_a_pod(

@@ -105,7 +105,7 @@ def test_a_query_imports_nothing_heavy(folder: Path) -> None:
     code, rows, errors = start(folder, "SELECT 1")
     assert (code, rows[:6]) == (0, "1\tone\n"), errors
     loaded = json.loads(errors[-1])
-    assert "httpx" in loaded
+    assert "httpx2" in loaded
     assert [name for name in loaded if name.startswith(SLOW)] == []
 
 

@@ -9,7 +9,7 @@ from ipaddress import IPv4Network
 from pathlib import Path
 from typing import Any
 
-import httpx
+import httpx2
 
 from clickhouse_byoc.contract.destinations import Address, Destination, PortRange
 from clickhouse_byoc.local.clickhouse.engine import Engine
@@ -41,12 +41,12 @@ def ignore(statement: str) -> None:
     """For statements that a test does not watch."""
 
 
-class WatchedTransport(httpx.HTTPTransport):
+class WatchedTransport(httpx2.HTTPTransport):
     def __init__(self, before: Hook, after: Hook) -> None:
         super().__init__()
         self.before, self.after = before, after
 
-    def handle_request(self, request: httpx.Request) -> httpx.Response:
+    def handle_request(self, request: httpx2.Request) -> httpx2.Response:
         self.before(request.content.decode())
         answer = super().handle_request(request)
         answer.read()
@@ -76,10 +76,10 @@ class Site:
     ) -> contextlib.AbstractContextManager[Import]:
         """Each connection goes to the first replica that runs."""
 
-        def connect() -> tuple[httpx.Client, Target]:
+        def connect() -> tuple[httpx2.Client, Target]:
             replica = next(r for r in self.replicas if r.running and r.running.poll() is None)
             base = f"http://{replica.address}:{HTTP_PORT}/"
-            client = httpx.Client(transport=WatchedTransport(before, after), trust_env=False)
+            client = httpx2.Client(transport=WatchedTransport(before, after), trust_env=False)
             return client, Target(base=base, user="default", password=DEFAULT_PASSWORD)
 
         return open_import(

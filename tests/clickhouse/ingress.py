@@ -11,7 +11,7 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 
 import clickhouse_driver
-import httpx
+import httpx2
 
 from clickhouse_byoc.contract.ingress import MIGRATIONS, IngressFiles
 from clickhouse_byoc.contract.ports import HTTPS_PORT, NATIVE_TLS_PORT
@@ -28,10 +28,10 @@ TRUSTED = ssl.create_default_context(cadata=AUTHORITY.certificate_pem)
 class Connection:
     """One HTTPS connection."""
 
-    http: httpx.Client
+    http: httpx2.Client
     host: str
 
-    def post(self, body=b"", headers=None, **parameters) -> httpx.Response:
+    def post(self, body=b"", headers=None, **parameters) -> httpx2.Response:
         return self.http.post(
             "/",
             content=body,
@@ -55,13 +55,13 @@ class Ingress:
 
     def connect(self, name="main", user="default", password=DEFAULT_PASSWORD) -> Connection:
         url = f"https://{self.proxy.address}:{HTTPS_PORT}"
-        http = httpx.Client(
+        http = httpx2.Client(
             base_url=url,
             verify=TRUSTED,
             auth=(user, password),
             trust_env=False,
             timeout=120,
-            limits=httpx.Limits(keepalive_expiry=None),  # by default, it reconnects after 5 s
+            limits=httpx2.Limits(keepalive_expiry=None),  # by default, it reconnects after 5 s
         )
         return Connection(self.open.enter_context(http), f"{name}.{DOMAIN}")
 

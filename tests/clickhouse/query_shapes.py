@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from datetime import timedelta
 
-import httpx
+import httpx2
 
 from clickhouse_byoc.contract.credentials import OPERATOR_USER
 from clickhouse_byoc.operations.services.queries import parameters
@@ -18,6 +18,6 @@ from tests.clickhouse.processes import OPERATOR_PASSWORD, Server
 def shapes(server: Server, order: Order = Order.TIME, most: int = 100) -> list[QueryShape]:
     address = f"http://{server.address}:8123/"
     target = Target(base=address, user=OPERATOR_USER, password=OPERATOR_PASSWORD)
-    with httpx.Client(trust_env=False) as client:
+    with httpx2.Client(trust_env=False) as client:
         rows = read_rows(client, target, SHAPES, parameters(timedelta(hours=1), order, most))
     return [QueryShape(**row) for row in rows]

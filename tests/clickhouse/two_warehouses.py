@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any
 
 import boto3
-import httpx
+import httpx2
 from moto.server import ThreadedMotoServer
 
 from clickhouse_byoc.clouds.aws.backup_store import S3Store
@@ -219,7 +219,7 @@ def bucket() -> Iterator[str]:
             Bucket=BUCKET, CreateBucketConfiguration={"LocationConstraint": REGION}
         )
         yield url
-        httpx.post(f"{url}/moto-api/reset").raise_for_status()  # the process keeps its buckets
+        httpx2.post(f"{url}/moto-api/reset").raise_for_status()  # the process keeps its buckets
     finally:
         moto.stop()
 

@@ -6,7 +6,7 @@ from types import SimpleNamespace
 from typing import Any
 
 import boto3
-import httpx
+import httpx2
 import pytest
 from botocore.stub import Stubber
 from google.auth.credentials import AnonymousCredentials
@@ -71,11 +71,11 @@ def gcs(bucket: Bucket, monkeypatch: pytest.MonkeyPatch) -> ObjectStore:
 
 
 def azure(bucket: Bucket, monkeypatch: pytest.MonkeyPatch) -> ObjectStore:
-    def answer(method: str, url: str, params: dict[str, str]) -> httpx.Response:
+    def answer(method: str, url: str, params: dict[str, str]) -> httpx2.Response:
         keys, marker = bucket.page(params.get("marker", ""))
         blobs = "".join(BLOB.format(key) for key in keys)
         text = f"<Blobs>{blobs}</Blobs><NextMarker>{marker}</NextMarker>"
-        return httpx.Response(200, text=f"<EnumerationResults>{text}</EnumerationResults>")
+        return httpx2.Response(200, text=f"<EnumerationResults>{text}</EnumerationResults>")
 
     monkeypatch.setattr(Container, "delete", lambda _, keys: bucket.delete(*keys))
     return BlobStore(SimpleNamespace(call=answer, environment={}))

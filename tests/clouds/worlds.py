@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
 
-import httpx
+import httpx2
 import pytest
 
 from clickhouse_byoc.permissions.gcp.deployment import BUCKET_ROLES
@@ -51,7 +51,7 @@ def aws(monkeypatch: pytest.MonkeyPatch) -> Iterator[World]:
     for name, value in settings.items():
         monkeypatch.setenv(name, value)
     reset = f"{settings['AWS_ENDPOINT_URL']}/moto-api/reset"
-    httpx.post(reset).raise_for_status()  # the local Cloud Storage keeps its buckets in moto too
+    httpx2.post(reset).raise_for_status()  # the local Cloud Storage keeps its buckets in moto too
     s3, kms, sqs = (boto3.client(name) for name in ("s3", "kms", "sqs"))
     s3.create_bucket(Bucket=BUCKET, CreateBucketConfiguration={"LocationConstraint": REGION})
     s3.create_bucket(Bucket=DATA_BUCKET, CreateBucketConfiguration={"LocationConstraint": REGION})
@@ -73,7 +73,7 @@ def aws(monkeypatch: pytest.MonkeyPatch) -> Iterator[World]:
             ],
         )
     finally:
-        httpx.post(reset).raise_for_status()
+        httpx2.post(reset).raise_for_status()
         moto.stop()
 
 

@@ -4,8 +4,8 @@ import gc
 import weakref
 from types import SimpleNamespace
 
-import httpcore
-import httpx
+import httpcore2
+import httpx2
 import pytest
 
 from clickhouse_byoc.clouds.azure.identity import Credential
@@ -17,13 +17,13 @@ from clickhouse_byoc.operations.metrics import connect_pod
 from tests.common.kubeconfig.servers import echo_server, serving
 
 
-class FakeTransport(httpx.BaseTransport):
+class FakeTransport(httpx2.BaseTransport):
     is_closed = False
 
     def handle_request(self, request):
         if request.url.path == "/refused":
-            raise httpx.ConnectError("refused")
-        return httpx.Response(200, stream=httpx.ByteStream(b"{}"), extensions={"by": self})
+            raise httpx2.ConnectError("refused")
+        return httpx2.Response(200, stream=httpx2.ByteStream(b"{}"), extensions={"by": self})
 
     def close(self):
         self.is_closed = True
@@ -31,7 +31,7 @@ class FakeTransport(httpx.BaseTransport):
 
 @pytest.fixture
 def client():
-    return httpx.Client(base_url="http://api.test", transport=Pool(FakeTransport))
+    return httpx2.Client(base_url="http://api.test", transport=Pool(FakeTransport))
 
 
 def begin(client):
@@ -43,7 +43,7 @@ def test_a_connection_is_used_again_only_after_its_response_is_closed(client):
     assert first.extensions["by"] is not second.extensions["by"]
     first.close()
     first.close()
-    with pytest.raises(httpx.ConnectError):
+    with pytest.raises(httpx2.ConnectError):
         client.get("/refused")
     assert client.get("/").extensions["by"] is first.extensions["by"]
     third, fourth = begin(client), begin(client)
@@ -85,9 +85,9 @@ SHARED = {
 @pytest.mark.parametrize("new_client", SHARED.values(), ids=SHARED.keys())
 def test_open_requests_never_share_a_pool_of_httpcore(new_client, monkeypatch):
     def answer(pool, _):
-        return httpcore.Response(200, content=b"{}", extensions={"by": pool})
+        return httpcore2.Response(200, content=b"{}", extensions={"by": pool})
 
-    monkeypatch.setattr(httpcore.ConnectionPool, "handle_request", answer)
+    monkeypatch.setattr(httpcore2.ConnectionPool, "handle_request", answer)
     with new_client() as client:
         request = client.build_request("GET", "http://127.0.0.1/")
         first, second = (client.send(request, stream=True) for _ in range(2))
@@ -102,5 +102,5 @@ def test_a_shared_client_uses_the_proxy_of_the_environment(monkeypatch):
         monkeypatch.setenv("no_proxy", "")
         url = f"http://127.0.0.1:{port}/a"
         for trust_env, path in ((True, url), (False, "/a")):
-            with shared_client(timeout=httpx.Timeout(30), trust_env=trust_env) as client:
+            with shared_client(timeout=httpx2.Timeout(30), trust_env=trust_env) as client:
                 assert client.get(url).json()["path"] == path

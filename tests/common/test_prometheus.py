@@ -1,6 +1,6 @@
 """Questions go to the Thanos querier, which also has old samples, while it answers."""
 
-import httpx
+import httpx2
 import pytest
 
 from clickhouse_byoc.common.prometheus import Prometheus
@@ -8,23 +8,25 @@ from clickhouse_byoc.common.prometheus import Prometheus
 SERIES = {"metric": {}, "values": [[60, "1"]]}
 
 
-def server(name: str, asked: list[str], reply: httpx.Response) -> Prometheus:
-    def answer(_: httpx.Request) -> httpx.Response:
+def server(name: str, asked: list[str], reply: httpx2.Response) -> Prometheus:
+    def answer(_: httpx2.Request) -> httpx2.Response:
         asked.append(name)
         return reply
 
-    return Prometheus(f"http://{name}", client=httpx.Client(transport=httpx.MockTransport(answer)))
+    return Prometheus(
+        f"http://{name}", client=httpx2.Client(transport=httpx2.MockTransport(answer))
+    )
 
 
-def reply_with(*series: dict) -> httpx.Response:
+def reply_with(*series: dict) -> httpx2.Response:
     data = {"resultType": "matrix", "result": list(series)}
-    return httpx.Response(200, json={"status": "success", "data": data})
+    return httpx2.Response(200, json={"status": "success", "data": data})
 
 
 ANSWERS = {
     "it has them": (reply_with(SERIES), ["thanos"]),
     "it does not find Prometheus": (reply_with(), ["thanos", "prometheus"]),
-    "it does not work": (httpx.Response(503, text="no"), ["thanos", "prometheus"]),
+    "it does not work": (httpx2.Response(503, text="no"), ["thanos", "prometheus"]),
 }
 
 

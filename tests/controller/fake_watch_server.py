@@ -1,4 +1,4 @@
-"""An API server of one kind, as an httpx transport with state: lists, watches, and their faults."""
+"""An API server of one kind, as an httpx2 transport with state: lists, watches and their faults."""
 
 from __future__ import annotations
 
@@ -9,25 +9,25 @@ from dataclasses import dataclass, field
 from typing import Any
 from urllib.parse import parse_qs
 
-import httpx
+import httpx2
 
 CLOSE, CUT = object(), object()
 """How a watch ends: in good order, or in the middle."""
 
 
 @dataclass
-class WatchStream(httpx.SyncByteStream):
+class WatchStream(httpx2.SyncByteStream):
     news: queue.Queue[Any] = field(default_factory=queue.Queue)
 
     def __iter__(self) -> Iterator[bytes]:
         while (one := self.news.get(timeout=20)) is not CLOSE:
             if one is CUT:
-                raise httpx.ReadError("connection reset by peer")
+                raise httpx2.ReadError("connection reset by peer")
             yield json.dumps(one).encode() + b"\n"
 
 
 @dataclass
-class FakeWatchServer(httpx.BaseTransport):
+class FakeWatchServer(httpx2.BaseTransport):
     """Every change has the next version; a watch begins with what came after the one it names."""
 
     version: int = 10
@@ -40,17 +40,17 @@ class FakeWatchServer(httpx.BaseTransport):
     asked: list[dict[str, str]] = field(default_factory=list)
     streams: list[WatchStream] = field(default_factory=list)
 
-    def handle_request(self, request: httpx.Request) -> httpx.Response:
+    def handle_request(self, request: httpx2.Request) -> httpx2.Response:
         asked = {name: v[0] for name, v in parse_qs(request.url.query.decode()).items()}
         self.asked.append(asked)
         if self.refusals:
             refusal = self.refusals.pop(0)
             if isinstance(refusal, Exception):
                 raise refusal
-            return httpx.Response(refusal, json={"code": refusal}, request=request)
+            return httpx2.Response(refusal, json={"code": refusal}, request=request)
         return self.watch(asked) if "watch" in asked else self.listed(asked)
 
-    def listed(self, asked: dict[str, str]) -> httpx.Response:
+    def listed(self, asked: dict[str, str]) -> httpx2.Response:
         names, page = sorted(self.objects), int(asked["limit"])
         first = int(asked.get("continue", "0"))
         meta = {"resourceVersion": str(self.version)}
@@ -58,20 +58,20 @@ class FakeWatchServer(httpx.BaseTransport):
             meta["continue"] = str(first + page)
         items = [self.objects[name] for name in names[first : first + page]]
         document = {"kind": "PodList", "apiVersion": "v1", "metadata": meta, "items": items}
-        return httpx.Response(200, json=document)
+        return httpx2.Response(200, json=document)
 
-    def watch(self, asked: dict[str, str]) -> httpx.Response:
+    def watch(self, asked: dict[str, str]) -> httpx2.Response:
         since = int(asked["resourceVersion"])
         if since < self.oldest:
-            return httpx.Response(410, json={"code": 410})
+            return httpx2.Response(410, json={"code": 410})
         if since > self.version:
-            return httpx.Response(504, json={"code": 504, "message": "Too large resource version"})
+            return httpx2.Response(504, json={"code": 504, "message": "Too large resource version"})
         stream = WatchStream()
         for version, news in self.history:
             if version > since:
                 stream.news.put(news)
         self.streams.append(stream)
-        return httpx.Response(200, stream=stream)
+        return httpx2.Response(200, stream=stream)
 
     # What happens in the cluster
 

@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from urllib.parse import parse_qs
 
-import httpx
+import httpx2
 
 from clickhouse_byoc.common.prometheus import Prometheus
 from clickhouse_byoc.controller.autoscaler.samples import ALIVE, CPU, INFO, QUERY, RESIDENT
@@ -30,8 +30,8 @@ class MemoryPrometheus:
     dead_minutes: set[int] = field(default_factory=set)
 
     def client(self) -> Prometheus:
-        transport = httpx.MockTransport(self.answer)
-        return Prometheus("http://prometheus", client=httpx.Client(transport=transport))
+        transport = httpx2.MockTransport(self.answer)
+        return Prometheus("http://prometheus", client=httpx2.Client(transport=transport))
 
     def replica(
         self, service: str, rid: str, *, cpu: Load, gib: Load, since: int = 0, until: int = 1 << 40
@@ -46,9 +46,9 @@ class MemoryPrometheus:
             (QUERY, service, rid): there(lambda minute: in_bytes(gib(minute))),
         }
 
-    def answer(self, request: httpx.Request) -> httpx.Response:
+    def answer(self, request: httpx2.Request) -> httpx2.Response:
         if self.away:
-            raise httpx.ConnectError("refused", request=request)
+            raise httpx2.ConnectError("refused", request=request)
         form = {name: values[0] for name, values in parse_qs(request.content.decode()).items()}
         self.asked.append(form)
         found = SELECTOR.fullmatch(form["query"])
@@ -62,7 +62,7 @@ class MemoryPrometheus:
             if (points := self.points(load, minutes))
         ]
         body = {"status": "success", "data": {"resultType": "matrix", "result": result}}
-        return httpx.Response(200, content=json.dumps(body))
+        return httpx2.Response(200, content=json.dumps(body))
 
     def all_series(self) -> dict[tuple[str, str, str], Load]:
         return self.series | {(ALIVE, "", ""): lambda minute: 1.0}

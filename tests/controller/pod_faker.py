@@ -7,7 +7,7 @@ import time
 from datetime import UTC, datetime
 from typing import Any
 
-import httpx
+import httpx2
 from lightkube import Client
 from lightkube.core.exceptions import ApiError
 from lightkube.models.core_v1 import NodeCondition, NodeStatus, ObjectReference
@@ -44,7 +44,7 @@ class PodFaker:
                 self.be_ready()
                 beat_at_s = time.monotonic() + HEARTBEAT_S
             for pod in self.client.list(Pod, namespace=self.namespace):
-                with contextlib.suppress(ApiError, httpx.HTTPError):
+                with contextlib.suppress(ApiError, httpx2.HTTPError):
                     self.advance(pod)
             if self.stopping.wait(0.1):
                 return

@@ -3,7 +3,7 @@
 import copy
 import json
 
-import httpx
+import httpx2
 import pytest
 from typer.testing import CliRunner
 
@@ -56,14 +56,14 @@ class Lake:
         self.notice()
         answer_pass(self.document, self.copies)
 
-    def sql_client(self, *_: object) -> httpx.Client:
-        def answer(request: httpx.Request) -> httpx.Response:
+    def sql_client(self, *_: object) -> httpx2.Client:
+        def answer(request: httpx2.Request) -> httpx2.Response:
             if self.answers is None:
-                return httpx.Response(503, text="Too many queries")
+                return httpx2.Response(503, text="Too many queries")
             rows = self.answers.get(request.content.decode(), [])
-            return httpx.Response(200, text="".join(f"{json.dumps(row)}\n" for row in rows))
+            return httpx2.Response(200, text="".join(f"{json.dumps(row)}\n" for row in rows))
 
-        return httpx.Client(transport=httpx.MockTransport(answer))
+        return httpx2.Client(transport=httpx2.MockTransport(answer))
 
     def type(self, command: str):
         return CliRunner().invoke(app, command.split(), catch_exceptions=False)

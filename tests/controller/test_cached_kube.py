@@ -5,7 +5,7 @@ from dataclasses import replace
 from datetime import timedelta
 from typing import Any
 
-import httpx
+import httpx2
 import pytest
 from lightkube import Client
 from prometheus_client import CollectorRegistry
@@ -198,7 +198,7 @@ def test_it_tells_what_it_remembers_and_how_old_that_is(cached: CachedKube) -> N
 def test_without_the_right_to_list_it_says_that_it_knows_nothing(kube_client: Client) -> None:
     made = CachedKube(kube_client, scopes("clickhouse"), now)
     made.http.close()
-    made.http = httpx.Client(base_url=made.http.base_url, verify=False)
+    made.http = httpx2.Client(base_url=made.http.base_url, verify=False)
     for informer in made.watched.values():
         informer.http = made.http
     made.start()

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from datetime import timedelta
 
-import httpx
+import httpx2
 import pytest
 
 from clickhouse_byoc.controller.kubernetes.cached_fields import keep_all
@@ -21,7 +21,7 @@ class World:
         self.server = FakeWatchServer()
         self.told: list[Change] = []
         self.now_s = 0.0
-        http = httpx.Client(transport=self.server, base_url="https://kube")
+        http = httpx2.Client(transport=self.server, base_url="https://kube")
         scope = Scope(kind="Pod", namespace="n", labels="ours")
         self.store = ObjectStore(kind="Pod", keep=keep_all)
         self.informer = Informer(
@@ -91,7 +91,7 @@ def test_a_watch_that_ends_goes_on_without_a_list(world: World, how: object) -> 
 
 def test_what_happens_between_two_watches_is_not_missed(world: World) -> None:
     started(world)
-    world.server.refusals = [503, httpx.ConnectError("refused"), 429]
+    world.server.refusals = [503, httpx2.ConnectError("refused"), 429]
     world.server.end(CUT)
     world.server.put("b")
     world.server.remove("a")
@@ -136,7 +136,7 @@ def test_an_error_in_the_stream_does_not_lose_the_place(world: World) -> None:
 
 
 def test_a_list_that_fails_at_first_is_tried_again(world: World) -> None:
-    world.server.refusals = [500, httpx.ReadTimeout("slow"), 403]
+    world.server.refusals = [500, httpx2.ReadTimeout("slow"), 403]
     started(world)
     assert world.informer.breaks == 3
 
@@ -147,9 +147,9 @@ def test_pages_that_expire_are_begun_anew(world: World, monkeypatch: pytest.Monk
         world.server.put(name)
     listed, broken = world.server.listed, [410]
 
-    def expiring(asked: dict[str, str]) -> httpx.Response:
+    def expiring(asked: dict[str, str]) -> httpx2.Response:
         if asked.get("continue") == "2" and broken:
-            return httpx.Response(broken.pop(), json={"code": 410})
+            return httpx2.Response(broken.pop(), json={"code": 410})
         return listed(asked)
 
     monkeypatch.setattr(world.server, "listed", expiring)

@@ -5,7 +5,7 @@ import sys
 from argparse import Namespace
 from contextlib import nullcontext
 
-import httpx
+import httpx2
 import pytest
 import yaml
 
@@ -20,15 +20,15 @@ KEY = "tskey-auth-first"
 
 
 def start(secret: dict, *, key: str = KEY, fails: str = "", **changes) -> None:
-    def answer(request: httpx.Request) -> httpx.Response:
+    def answer(request: httpx2.Request) -> httpx2.Response:
         if request.method == fails:
-            return httpx.Response(503)
+            return httpx2.Response(503)
         if request.method == "PATCH":
             assert request.headers["Content-Type"] == "application/merge-patch+json"
             merge(secret, json.loads(request.content))
-        return httpx.Response(200, json=secret)
+        return httpx2.Response(200, json=secret)
 
-    with httpx.Client(base_url="http://127.0.0.1", transport=httpx.MockTransport(answer)) as http:
+    with httpx2.Client(base_url="http://127.0.0.1", transport=httpx2.MockTransport(answer)) as http:
         environment = {"POD_NAMESPACE": "byoc-tailscale", "TS_AUTHKEY": key}
         follow_settings(http, Namespace(**SETTINGS | changes), environment)
 
@@ -105,7 +105,7 @@ def test_a_router_that_flow_logs_have_stopped_logs_in_again():
 @pytest.mark.parametrize("method", ["GET", "PATCH"])
 def test_the_router_does_not_start_with_an_identity_that_could_not_be_checked(method):
     secret = logged_in()
-    with pytest.raises(httpx.HTTPError):
+    with pytest.raises(httpx2.HTTPError):
         start(secret, fails=method, tags="tag:c")
     assert secret == logged_in()
 

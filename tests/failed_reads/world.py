@@ -12,7 +12,7 @@ from types import SimpleNamespace
 from typing import Any
 from uuid import UUID
 
-import httpx
+import httpx2
 
 from clickhouse_byoc.contract.names import COLLECT, GROUP
 from clickhouse_byoc.operations import cluster as kinds
@@ -70,44 +70,44 @@ class World:
             return fault.status
         return None
 
-    def refusal(self, read: str) -> httpx.Response | None:
+    def refusal(self, read: str) -> httpx2.Response | None:
         status = self.failure(read)
         if status == TIMEOUT:
-            raise httpx.ReadTimeout("timed out")
-        return httpx.Response(status, json={"message": "try again"}) if status else None
+            raise httpx2.ReadTimeout("timed out")
+        return httpx2.Response(status, json={"message": "try again"}) if status else None
 
     def cluster(self) -> Cluster:
-        def new_client(*_: object) -> httpx.Client:
-            transport = httpx.MockTransport(self.answer_api)
-            return httpx.Client(base_url="https://mock.invalid", transport=transport)
+        def new_client(*_: object) -> httpx2.Client:
+            transport = httpx2.MockTransport(self.answer_api)
+            return httpx2.Client(base_url="https://mock.invalid", transport=transport)
 
         class MemoryConnection(Connection):
-            def new_client(self, *_: object) -> httpx.Client:
+            def new_client(self, *_: object) -> httpx2.Client:
                 return new_client()
 
         access = SimpleNamespace(context=SimpleNamespace(namespace="clickhouse"))
         return Cluster(MemoryConnection(access=access, requests=new_client()))
 
-    def answer_api(self, request: httpx.Request) -> httpx.Response:
+    def answer_api(self, request: httpx2.Request) -> httpx2.Response:
         path, is_review = request.url.path, request.url.path.endswith("reviews")
         if (request.method == "GET" or is_review) and (refusal := self.refusal(str(request.url))):
             return refusal
         if is_review or path == "/version":
-            return httpx.Response(200, json={"gitVersion": "v1.35.0", "status": {"allowed": True}})
+            return httpx2.Response(200, json={"gitVersion": "v1.35.0", "status": {"allowed": True}})
         words = path.split("/")[1:]
         group, rest = (words[1], words[3:]) if words[0] == "apis" else ("", words[2:])
         namespace, plural, *name = rest[1:] if rest[0] == "namespaces" else ["", *rest]
         kind = KINDS[group, plural]
         if request.method == "POST":
             self.changes.append(f"POST {path}")
-            return httpx.Response(201, json=self.kube.create(json.loads(request.content)))
+            return httpx2.Response(201, json=self.kube.create(json.loads(request.content)))
         if not name:
             pairs = filter(None, request.url.params.get("labelSelector", "").split(","))
             found = self.kube.list(kind, namespace, dict(each.split("=") for each in pairs))
-            return httpx.Response(200, json={"items": found})
+            return httpx2.Response(200, json={"items": found})
         document = self.kube.documents.get(key := (kind, namespace, name[0]))
         if document is None:
-            return httpx.Response(404, json={"message": "not found"})
+            return httpx2.Response(404, json={"message": "not found"})
         if request.method == "DELETE":
             self.changes.append(f"DELETE {plural}/{name[0]}")
             del self.kube.documents[key]
@@ -119,19 +119,19 @@ class World:
             self.changes.append(f"PATCH {plural}/{name[0]} {' '.join(fields)}")
             merge(document, change)
             self.controller(self)
-        return httpx.Response(200, json=document)
+        return httpx2.Response(200, json=document)
 
-    def sql_client(self, _: object, end: Any) -> httpx.Client:
-        def answer(request: httpx.Request) -> httpx.Response:
+    def sql_client(self, _: object, end: Any) -> httpx2.Client:
+        def answer(request: httpx2.Request) -> httpx2.Response:
             statement = request.content.decode()
             if statement.startswith("DROP"):
                 self.changes.append(statement)
             elif refusal := self.refusal(f"{end.pod}: {statement}"):
                 return refusal
             rows = USERS if statement == user_statements.USERS else []
-            return httpx.Response(200, text="".join(f"{json.dumps(row)}\n" for row in rows))
+            return httpx2.Response(200, text="".join(f"{json.dumps(row)}\n" for row in rows))
 
-        return httpx.Client(transport=httpx.MockTransport(answer))
+        return httpx2.Client(transport=httpx2.MockTransport(answer))
 
     def pulumi(self, words: Sequence[str], *_: object) -> subprocess.CompletedProcess[str]:
         assert words[:2] == ["stack", "export"]

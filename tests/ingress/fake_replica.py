@@ -4,7 +4,7 @@ import asyncio
 from dataclasses import replace
 from pathlib import Path
 
-import httpx
+import httpx2
 import lz4.block
 
 from clickhouse_byoc.ingress.directory import Directory, Replica
@@ -19,13 +19,13 @@ SILENT, UNREACHABLE = Reply("silent"), Reply("unreachable")
 """In place of an answer: none ever comes, or the connection fails."""
 
 
-class FakeReplica(FakeServer, httpx.AsyncBaseTransport):
+class FakeReplica(FakeServer, httpx2.AsyncBaseTransport):
     """`others` are the further replicas of its service, by name."""
 
     def __init__(self, answers=None, **others):
         super().__init__(answers)
         self.others, self.directory = others, FakeDirectory(others)
-        self.last_target, self.last_headers = b"", httpx.Headers()
+        self.last_target, self.last_headers = b"", httpx2.Headers()
 
     async def handle_async_request(self, request):
         if other := self.others.get(request.url.host.removesuffix(".invalid")):
@@ -33,10 +33,10 @@ class FakeReplica(FakeServer, httpx.AsyncBaseTransport):
         self.last_target, self.last_headers = request.extensions["target"], request.headers
         reply = await self.reply_to(await request.aread() or self.last_target)
         if reply is UNREACHABLE:
-            raise httpx.ConnectError("refused")
+            raise httpx2.ConnectError("refused")
         headers = {EXCEPTION_CODE: reply.code} if reply.code else {}
-        body = httpx.ByteStream(reply.text.encode())
-        return httpx.Response(500 if reply.code else 200, headers=headers, stream=body)
+        body = httpx2.ByteStream(reply.text.encode())
+        return httpx2.Response(500 if reply.code else 200, headers=headers, stream=body)
 
     async def reply_to(self, text: bytes) -> Reply:
         reply = self(Form(text))

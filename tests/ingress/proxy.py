@@ -14,7 +14,7 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from pathlib import Path
 
-import httpx
+import httpx2
 import psutil
 from prometheus_client import CollectorRegistry
 
@@ -94,7 +94,7 @@ class Proxy:
     @property
     def is_ready(self) -> bool:
         page = f"http://{self.address}:{INGRESS_HEALTH_PORT}/ping"
-        return httpx.get(page, trust_env=False).status_code == httpx.codes.OK
+        return httpx2.get(page, trust_env=False).status_code == httpx2.codes.OK
 
     @property
     def memory_mib(self) -> float:
@@ -162,7 +162,7 @@ def running_proxy(
 
 def updater(files: IngressFiles, folder: Path) -> Updater:
     """Its services are given by the tests, not read from a cluster."""
-    services = Services(httpx.Client(), "clickhouse")
+    services = Services(httpx2.Client(), "clickhouse")
     for informer in services.informers:
         informer.synced.set()
     return Updater(

@@ -5,7 +5,7 @@ import cProfile
 import gzip
 import tracemalloc
 
-import httpx
+import httpx2
 import pytest
 
 from clickhouse_byoc.ingress.translator import client, resources
@@ -117,12 +117,12 @@ def test_a_result_is_passed_on_as_it_arrives(breaks_off):
             yield bytes(1000)
             assert writer.size > 1000 * number
         if breaks_off:
-            raise httpx.ReadError("reset")
+            raise httpx2.ReadError("reset")
 
     class Streaming(FakeReplica):
         async def handle_async_request(self, request):
             if request.content == query:
-                return httpx.Response(200, content=rows())
+                return httpx2.Response(200, content=rows())
             return await super().handle_async_request(request)
 
     assert post(Streaming(), query, writer=writer).endswith(b"\r\n0\r\n\r\n") != breaks_off

@@ -3,7 +3,7 @@
 from contextlib import suppress
 from unittest.mock import Mock
 
-import httpx
+import httpx2
 import pytest
 
 from clickhouse_byoc.errors import OperationError
@@ -17,12 +17,12 @@ def test_each_collection_that_may_stay_is_named(
 ) -> None:
     """A warehouse that refuses every statement never got the password."""
 
-    def answer(request: httpx.Request) -> httpx.Response:
-        return httpx.Response(503 if request.content.startswith(refused) else 200)
+    def answer(request: httpx2.Request) -> httpx2.Response:
+        return httpx2.Response(503 if request.content.startswith(refused) else 200)
 
-    def connect() -> tuple[httpx.Client, Target]:
+    def connect() -> tuple[httpx2.Client, Target]:
         target = Target(base="http://mock.invalid/", user="default", password="")
-        return httpx.Client(transport=httpx.MockTransport(answer)), target
+        return httpx2.Client(transport=httpx2.MockTransport(answer)), target
 
     monkeypatch.setattr(run, "check_connection", lambda *_: None)
     source = Mock(addresses=["a:9000", "b:9000"], user="u", password="p", hide_password=str)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-import httpx
+import httpx2
 import pytest
 
 from clickhouse_byoc.contract.destinations import Address
@@ -173,9 +173,9 @@ def test_an_address_names_one_server(host: str) -> None:
         Source(addresses=(Address(host, 9000),))
 
 
-def fake_session(answer: httpx.Response) -> Session:
-    def connect() -> tuple[httpx.Client, Target]:
-        client = httpx.Client(transport=httpx.MockTransport(lambda request: answer))
+def fake_session(answer: httpx2.Response) -> Session:
+    def connect() -> tuple[httpx2.Client, Target]:
+        client = httpx2.Client(transport=httpx2.MockTransport(lambda request: answer))
         return client, Target(base="http://replica/", user="default", password="")
 
     return Session(connect, SOURCE.hide_password, lambda problem: None, retry_timeout_s=0)
@@ -183,20 +183,20 @@ def fake_session(answer: httpx.Response) -> Session:
 
 def test_an_error_after_progress_headers_counts_and_hides_the_password() -> None:
     text = "Syntax error near password = 'it\\'s secret', or it's secret"
-    session = fake_session(httpx.Response(200, headers={EXCEPTION_CODE: "62"}, text=text))
+    session = fake_session(httpx2.Response(200, headers={EXCEPTION_CODE: "62"}, text=text))
     with pytest.raises(StatementError) as error:
         session.retry(lambda: session.run("INSERT"))
     assert error.value.problem == "Syntax error near password = '[hidden]', or [hidden]"
 
 
 def test_an_old_source_is_refused() -> None:
-    session = fake_session(httpx.Response(200, text='{"version": "22.3.20.29"}'))
+    session = fake_session(httpx2.Response(200, text='{"version": "22.3.20.29"}'))
     with pytest.raises(InvalidRequestError, match=r"runs ClickHouse 22\.3"):
         check_version(Shard(source=SOURCE, number=0, session=session))
 
 
 def test_a_failure_that_does_not_pass_ends_the_retries() -> None:
-    session = fake_session(httpx.Response(500, headers={EXCEPTION_CODE: "279"}, text="no route"))
+    session = fake_session(httpx2.Response(500, headers={EXCEPTION_CODE: "279"}, text="no route"))
     session.retry_timeout_s = 0.4
     with pytest.raises(UnreachableError, match="no route"):
         session.retry(lambda: session.run("SELECT 1"))

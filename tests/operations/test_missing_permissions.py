@@ -2,7 +2,7 @@
 
 from types import SimpleNamespace
 
-import httpx
+import httpx2
 
 from clickhouse_byoc.operations.bill import read_use
 from clickhouse_byoc.operations.cluster import Cluster
@@ -12,12 +12,12 @@ from clickhouse_byoc.operations.services.room import warning_about_room
 
 
 def cluster_that_hides_nodes() -> Cluster:
-    def answer(request: httpx.Request) -> httpx.Response:
+    def answer(request: httpx2.Request) -> httpx2.Response:
         if request.url.path == "/api/v1/nodes":
-            return httpx.Response(403, json={"message": "nodes is forbidden"})
-        return httpx.Response(200, json={"items": []})
+            return httpx2.Response(403, json={"message": "nodes is forbidden"})
+        return httpx2.Response(200, json={"items": []})
 
-    http = httpx.Client(base_url="https://api.test", transport=httpx.MockTransport(answer))
+    http = httpx2.Client(base_url="https://api.test", transport=httpx2.MockTransport(answer))
     access = SimpleNamespace(context=SimpleNamespace(namespace="clickhouse"))
     return Cluster(Connection(access=access, requests=http))
 

@@ -3,7 +3,7 @@
 from base64 import b64encode
 from types import SimpleNamespace
 
-import httpx
+import httpx2
 import pytest
 
 from clickhouse_byoc.contract.credentials import OPERATOR_USER, PASSWORD_KEYS
@@ -35,15 +35,15 @@ OBJECTS = {
 def query_runs(objects, reads):
     def answer(request):
         reads.append(name := request.url.path.rpartition("/")[2])
-        return httpx.Response(200, json=objects[name]) if name in objects else httpx.Response(403)
+        return httpx2.Response(200, json=objects[name]) if name in objects else httpx2.Response(403)
 
-    http = httpx.Client(base_url="https://api.test", transport=httpx.MockTransport(answer))
+    http = httpx2.Client(base_url="https://api.test", transport=httpx2.MockTransport(answer))
     return QueryRuns(cluster=Cluster(Connection(access=None, requests=http)), view=VIEW)
 
 
 def test_the_cluster_is_read_once_for_all_replicas(monkeypatch):
-    idle = httpx.MockTransport(lambda _: httpx.Response(200))
-    monkeypatch.setattr(operator, "client_for", lambda *_: httpx.Client(transport=idle))
+    idle = httpx2.MockTransport(lambda _: httpx2.Response(200))
+    monkeypatch.setattr(operator, "client_for", lambda *_: httpx2.Client(transport=idle))
     reads = []
     assert query_runs(OBJECTS, reads).running().silent_replicas == ("c",)
     assert reads == ["pods", "lake", "secret"]

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-import httpx
+import httpx2
 import pytest
 
 from clickhouse_byoc.cli.services.health import row
@@ -19,7 +19,7 @@ PODS = {"main-primary-aaaaaa-0": "301", "main-primary-bbbbbb-0": "2"}
 def answered(status: int = 200, **series: dict[str, str]) -> Prometheus:
     """Series by a part of their expression, with values by pod."""
 
-    def answer(request: httpx.Request) -> httpx.Response:
+    def answer(request: httpx2.Request) -> httpx2.Response:
         text = request.content.decode()
         found: list[dict[str, Any]] = [
             {"metric": {"pod": pod}, "value": [0, value]}
@@ -28,9 +28,9 @@ def answered(status: int = 200, **series: dict[str, str]) -> Prometheus:
             for pod, value in values.items()
         ]
         data = {"resultType": "vector", "result": found}
-        return httpx.Response(status, json={"status": "success", "data": data})
+        return httpx2.Response(status, json={"status": "success", "data": data})
 
-    client = httpx.Client(transport=httpx.MockTransport(answer))
+    client = httpx2.Client(transport=httpx2.MockTransport(answer))
     return Prometheus("http://prometheus.test", client=client)
 
 
@@ -50,6 +50,6 @@ def test_what_is_not_known_is_not_shown_as_zero() -> None:
 
 
 def test_metrics_that_cannot_be_read_are_an_error() -> None:
-    away = httpx.Client(transport=httpx.MockTransport(lambda _: httpx.Response(503, text="no")))
+    away = httpx2.Client(transport=httpx2.MockTransport(lambda _: httpx2.Response(503, text="no")))
     with pytest.raises(UnreachableError, match="Cannot read the deployment's metrics"):
         service_health(Prometheus("http://prometheus.test", client=away), "main", "primary")

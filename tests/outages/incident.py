@@ -13,7 +13,7 @@ from collections.abc import Sequence
 from contextlib import ExitStack, suppress
 from dataclasses import dataclass, field, replace
 
-import httpx
+import httpx2
 from lightkube.resources.core_v1 import Pod
 
 from clickhouse_byoc.contract.limits import INSERT_QUORUM
@@ -252,8 +252,8 @@ class Incident:
 
     def critical_alerts(self) -> dict[str, str]:
         pod = self.stack.kube().get(Pod, "prometheus-0", namespace=MONITORING_NAMESPACE)
-        with suppress(httpx.HTTPError):
-            found = httpx.get(f"http://{pod.status.podIP}:9090/api/v1/alerts", trust_env=False)
+        with suppress(httpx2.HTTPError):
+            found = httpx2.get(f"http://{pod.status.podIP}:9090/api/v1/alerts", trust_env=False)
             return {
                 each["labels"]["alertname"]: each["state"]
                 for each in found.json()["data"]["alerts"]

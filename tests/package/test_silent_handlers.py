@@ -59,7 +59,7 @@ def test_each_silent_handler_has_a_reason() -> None:
 
 HANDLERS = {
     "except SqlError:\n    rows = []": [2],
-    "except (KeyError, httpx.HTTPError) as error:\n    pass": [2],
+    "except (KeyError, httpx2.HTTPError) as error:\n    pass": [2],
     "finally:\n    with suppress(OperationError):\n        read()": [3],
     "except SqlError:  # the next pass asks again\n    rows = None": [],
     "except SqlError as error:\n    problem = str(error)": [],

@@ -10,7 +10,7 @@ from typing import Any
 from urllib.parse import parse_qs, urlsplit
 from uuid import UUID
 
-import httpx
+import httpx2
 import pytest
 import uvicorn
 
@@ -137,7 +137,7 @@ def phase() -> dict[str, str]:
 @pytest.fixture
 def service(
     api: Api, upstream: Upstream, phase: dict[str, str], monkeypatch: pytest.MonkeyPatch
-) -> Iterator[httpx.Client]:
+) -> Iterator[httpx2.Client]:
     """A client of a running server, with a service whose state is `phase`."""
     infrastructure = Infrastructure(id=UUID(int=1))
     memory = {"minGib": 8, "maxGib": 8}
@@ -171,7 +171,7 @@ def service(
     thread.start()
     wait_for(lambda: server.started, within_s=PATIENCE_S, what="the server")
     port = server.servers[0].sockets[0].getsockname()[1]
-    with httpx.Client(
+    with httpx2.Client(
         base_url=f"http://127.0.0.1:{port}/service/{SERVICE}",
         auth=(api.founded.key_id, api.founded.key_secret),
         timeout=PATIENCE_S,
@@ -195,7 +195,7 @@ def admit(api: Api, *roles: str, origins: str = "", name: str = "first key") -> 
         )
 
 
-def test_a_key_needs_the_query_endpoint(service: httpx.Client, upstream: Upstream) -> None:
+def test_a_key_needs_the_query_endpoint(service: httpx2.Client, upstream: Upstream) -> None:
     assert service.post("/run", json={"sql": "SELECT 2"}).status_code == 403
     assert upstream.seen == []
 
@@ -209,7 +209,7 @@ def test_a_key_needs_the_query_endpoint(service: httpx.Client, upstream: Upstrea
     ids=["reads", "writes"],
 )
 def test_the_role_is_a_database_user(
-    api: Api, service: httpx.Client, upstream: Upstream, roles: tuple[str, ...], user: str
+    api: Api, service: httpx2.Client, upstream: Upstream, roles: tuple[str, ...], user: str
 ) -> None:
     admit(api, *roles)
     answer = service.post("/run?format=CSV", json={"sql": "SELECT 2", "database": "shop"})
@@ -228,7 +228,7 @@ PEOPLE = {
 
 @pytest.mark.parametrize(("role", "expected"), PEOPLE.items(), ids=PEOPLE.keys())
 def test_a_person_needs_a_sql_permission(
-    api: Api, service: httpx.Client, upstream: Upstream, role: str, expected: tuple[int, set[str]]
+    api: Api, service: httpx2.Client, upstream: Upstream, role: str, expected: tuple[int, set[str]]
 ) -> None:
     manages = policy(api, "control-plane:service:manage", on="instance/*")
     new_role(api, "Reader", manages | {"tags": {"roleV2": "sql-console-readonly"}})
@@ -257,7 +257,7 @@ CREATORS = {
 @pytest.mark.parametrize(("role", "right", "allow", "expected"), CREATORS.values(), ids=CREATORS)
 def test_the_creator_of_a_key_limits_its_sql(
     api: Api,
-    service: httpx.Client,
+    service: httpx2.Client,
     upstream: Upstream,
     role: str,
     right: str | None,
@@ -289,7 +289,7 @@ REFUSED = {
 
 @pytest.mark.parametrize(("query", "body", "text"), REFUSED.values(), ids=REFUSED.keys())
 def test_bad_options_never_reach_the_service(
-    api: Api, service: httpx.Client, upstream: Upstream, query: str, body: dict, text: str
+    api: Api, service: httpx2.Client, upstream: Upstream, query: str, body: dict, text: str
 ) -> None:
     admit(api, "sql_console_admin")
     answer = service.post(f"/run?{query}", json=body)
@@ -297,14 +297,14 @@ def test_bad_options_never_reach_the_service(
     assert text in answer.json()["error"]
 
 
-def test_an_error_has_the_servers_text(api: Api, service: httpx.Client) -> None:
+def test_an_error_has_the_servers_text(api: Api, service: httpx2.Client) -> None:
     admit(api, "sql_console_admin")
     answer = service.post("/run", json={"sql": "wrong"})
     assert answer.status_code == 400
     assert answer.json()["error"] == "BAD_REQUEST: Code: 62. DB::Exception: Syntax error"
 
 
-def test_a_body_that_is_not_a_statement_is_refused(api: Api, service: httpx.Client) -> None:
+def test_a_body_that_is_not_a_statement_is_refused(api: Api, service: httpx2.Client) -> None:
     admit(api, "sql_console_admin")
     for body, text in (
         (b"[" * 100_000, "not valid JSON"),
@@ -317,7 +317,7 @@ def test_a_body_that_is_not_a_statement_is_refused(api: Api, service: httpx.Clie
 
 
 def test_rows_may_be_larger_than_other_bodies(
-    api: Api, service: httpx.Client, upstream: Upstream
+    api: Api, service: httpx2.Client, upstream: Upstream
 ) -> None:
     admit(api, "sql_console_admin")
     rows = b"1\n" * (MAX_BODY_BYTES // 2 + 1)
@@ -327,7 +327,7 @@ def test_rows_may_be_larger_than_other_bodies(
 
 
 def test_a_token_turns_on_deduplication(
-    api: Api, service: httpx.Client, upstream: Upstream
+    api: Api, service: httpx2.Client, upstream: Upstream
 ) -> None:
     admit(api, "sql_console_admin")
     for settings, expected in (("SETTINGS insert_deduplication_token = 'a'", ["1"]), ("", None)):
@@ -336,7 +336,7 @@ def test_a_token_turns_on_deduplication(
 
 
 def test_rows_arrive_before_the_query_ends(
-    api: Api, service: httpx.Client, upstream: Upstream
+    api: Api, service: httpx2.Client, upstream: Upstream
 ) -> None:
     admit(api, "sql_console_read_only")
     with service.stream("POST", "/run", json={"sql": "slow"}) as answer:
@@ -346,14 +346,14 @@ def test_rows_arrive_before_the_query_ends(
         assert "".join(chunks) == "last\n"
 
 
-def test_a_result_that_breaks_off_is_not_taken_for_all(api: Api, service: httpx.Client) -> None:
+def test_a_result_that_breaks_off_is_not_taken_for_all(api: Api, service: httpx2.Client) -> None:
     admit(api, "sql_console_read_only")
-    with pytest.raises(httpx.RemoteProtocolError):
+    with pytest.raises(httpx2.RemoteProtocolError):
         service.post("/run", json={"sql": "broken"})
 
 
 def test_rows_are_passed_on_as_they_come(
-    api: Api, service: httpx.Client, upstream: Upstream
+    api: Api, service: httpx2.Client, upstream: Upstream
 ) -> None:
     admit(api, "sql_console_admin")
 
@@ -367,7 +367,7 @@ def test_rows_are_passed_on_as_they_come(
     assert upstream.seen == ["SELECT 1", "INSERT INTO t FORMAT CSV\n", "1\n", "2\n"]
 
 
-def start_query(api: Api, service: httpx.Client, sql: str) -> HTTPConnection:
+def start_query(api: Api, service: httpx2.Client, sql: str) -> HTTPConnection:
     admit(api, "sql_console_read_only")
     url = urlsplit(str(service.base_url))
     connection = HTTPConnection(str(url.netloc))
@@ -378,7 +378,7 @@ def start_query(api: Api, service: httpx.Client, sql: str) -> HTTPConnection:
 
 
 def test_a_connection_is_not_closed_while_a_thread_reads_from_it(
-    api: Api, service: httpx.Client, upstream: Upstream, monkeypatch: pytest.MonkeyPatch
+    api: Api, service: httpx2.Client, upstream: Upstream, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     closed = threading.Event()
     monkeypatch.setattr(QueryResponse, "close", lambda _: closed.set())
@@ -392,7 +392,7 @@ def test_a_connection_is_not_closed_while_a_thread_reads_from_it(
 
 
 def test_a_query_ends_when_its_client_leaves(
-    api: Api, service: httpx.Client, upstream: Upstream
+    api: Api, service: httpx2.Client, upstream: Upstream
 ) -> None:
     leaving = start_query(api, service, "hang")
     wait_for(lambda: "hang" in upstream.seen, within_s=PATIENCE_S, what="the query")
@@ -403,7 +403,7 @@ def test_a_query_ends_when_its_client_leaves(
 
 
 def test_a_statement_is_not_sent_if_its_client_left_while_the_service_woke(
-    api: Api, service: httpx.Client, upstream: Upstream, monkeypatch: pytest.MonkeyPatch
+    api: Api, service: httpx2.Client, upstream: Upstream, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     waking, closed = threading.Event(), threading.Event()
 
@@ -429,7 +429,7 @@ SLEEPING = {
 @pytest.mark.parametrize(("now", "headers", "text"), SLEEPING.values(), ids=SLEEPING.keys())
 def test_a_sleeping_service_wakes_only_on_request(
     api: Api,
-    service: httpx.Client,
+    service: httpx2.Client,
     phase: dict[str, str],
     now: str,
     headers: dict[str, str],
@@ -444,7 +444,7 @@ def test_a_sleeping_service_wakes_only_on_request(
         assert (answer.status_code, answer.json()) == (206, {"data": text})
 
 
-def test_only_admitted_websites_may_send_queries(api: Api, service: httpx.Client) -> None:
+def test_only_admitted_websites_may_send_queries(api: Api, service: httpx2.Client) -> None:
     admit(api, "sql_console_read_only", origins="https://shop.example, other.example")
     asked = {"sql": "SELECT 2"}
     good = {"Origin": "https://shop.example"}

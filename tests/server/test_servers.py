@@ -11,7 +11,7 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
-import httpx
+import httpx2
 import pytest
 import yaml
 from sqlalchemy import text
@@ -63,14 +63,14 @@ def create_keys(
     """The names that a server confirmed."""
     confirmed, number = set(), 0
     path = f"/v1/organizations/{founded.organization_id}/keys"
-    with httpx.Client(auth=(founded.key_id, founded.key_secret), timeout=30) as client:
+    with httpx2.Client(auth=(founded.key_id, founded.key_secret), timeout=30) as client:
         while not ended.is_set():
             number += 1
             name = f"{worker}-{number}"
             try:
                 url = servers[number % len(servers)].url
                 answer = client.post(f"{url}{path}", json={"name": name})
-            except httpx.TransportError:
+            except httpx2.TransportError:
                 continue
             if answer.status_code == 200:
                 confirmed.add(name)
@@ -114,7 +114,7 @@ def test_what_was_confirmed_outlives_a_crash(tmp_path: Path, database: Database,
         ended.set()
         confirmed = set().union(*(each.result() for each in writing))
         organization = f"{servers[1].url}/v1/organizations/{founded.organization_id}"
-        with httpx.Client(auth=(founded.key_id, founded.key_secret), timeout=30) as client:
+        with httpx2.Client(auth=(founded.key_id, founded.key_secret), timeout=30) as client:
             keys = client.get(f"{organization}/keys").json()["result"]
             activities = client.get(f"{organization}/activities").json()["result"]
     assert confirmed

@@ -7,7 +7,7 @@ from pathlib import Path
 from uuid import UUID
 
 import boto3
-import httpx
+import httpx2
 import pytest
 from moto import mock_aws
 
@@ -115,7 +115,7 @@ def records(api: Api, monkeypatch: pytest.MonkeyPatch) -> Iterator[Records]:
 def test_records_of_google_cloud_are_read_from_cloud_storage(api: Api, tmp_path: Path) -> None:
     with (
         started_local_gcp(tmp_path) as gcp,
-        httpx.Client(
+        httpx2.Client(
             base_url=gcp.url, headers={"Authorization": "Bearer local"}, timeout=60
         ) as http,
     ):

@@ -6,7 +6,7 @@ import secrets
 import ssl
 from functools import partial
 
-import httpx
+import httpx2
 
 from clickhouse_byoc.contract.ports import HTTP_PORT, HTTPS_PORT
 from tests.aged.check import Aged
@@ -58,7 +58,7 @@ def through_ingress(stack: Checkout, name: str, login: tuple[str, str]) -> Ask:
 
 
 def post(url: str, login: tuple[str, str], statement: str, host="", trusted=False) -> str:
-    with httpx.Client(verify=trusted, timeout=PATIENCE_S, trust_env=False) as client:
+    with httpx2.Client(verify=trusted, timeout=PATIENCE_S, trust_env=False) as client:
         extensions = {"sni_hostname": host} if host else None
         answer = client.post(url, content=statement, auth=login, extensions=extensions)
     assert answer.is_success, f"{statement}: {answer.text}"

@@ -8,7 +8,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from functools import cached_property
 
-import httpx
+import httpx2
 
 from clickhouse_byoc.clouds.azure.container import Container
 from clickhouse_byoc.clouds.azure.data_bucket import BlobBucket
@@ -28,7 +28,7 @@ SCOPE = Scope(name="local", region=REGION, subscription=SUBSCRIPTION)
 def azure_of(stack: Checkout) -> Iterator[RunningAzure]:
     there = addresses(stack.instance)
     tls = ssl.create_default_context(cafile=there.ca_file)
-    with httpx.Client(base_url=there.url, verify=tls, trust_env=False, timeout=60) as http:
+    with httpx2.Client(base_url=there.url, verify=tls, trust_env=False, timeout=60) as http:
         yield RunningAzure(addresses=there, http=http)
 
 
@@ -37,9 +37,9 @@ class LocalApi(Api):
     ca_file: str
 
     @cached_property
-    def http(self) -> httpx.Client:
+    def http(self) -> httpx2.Client:
         tls = ssl.create_default_context(cafile=self.ca_file)
-        return httpx.Client(headers={"x-ms-version": STORAGE_VERSION}, verify=tls, timeout=60)
+        return httpx2.Client(headers={"x-ms-version": STORAGE_VERSION}, verify=tls, timeout=60)
 
 
 @dataclass(frozen=True)

@@ -11,7 +11,7 @@ from typing import Protocol
 from urllib.parse import quote
 
 import boto3
-import httpx
+import httpx2
 from botocore.exceptions import ClientError
 from lightkube.models.authentication_v1 import TokenRequestSpec
 from lightkube.models.meta_v1 import ObjectMeta
@@ -72,13 +72,13 @@ def enforcing(stack: Checkout) -> Iterator[None]:
         yield
         return
     url = f"{stack.instance.aws_url}/local/iam/enforcement"
-    before = httpx.get(url, timeout=60).raise_for_status().json()
+    before = httpx2.get(url, timeout=60).raise_for_status().json()
     roles = [stack.outputs()["roleArns"][each] for each in ("CH-S3-Role", "controller")]
-    httpx.put(url, json={"principals": roles}, timeout=60).raise_for_status()
+    httpx2.put(url, json={"principals": roles}, timeout=60).raise_for_status()
     try:
         yield
     finally:
-        httpx.put(url, json=before, timeout=60).raise_for_status()
+        httpx2.put(url, json=before, timeout=60).raise_for_status()
 
 
 @dataclass(frozen=True)
@@ -104,7 +104,7 @@ class OnGoogle:
         method = {"write": "PUT", "delete": "DELETE"}.get(action, "GET")
         path = f"?prefix={quote(key)}" if action == "list" else f"/{key}"
         headers = {"Authorization": f"Bearer {self.token}"}
-        return httpx.request(method, f"{self.url}/{bucket}{path}", headers=headers).status_code
+        return httpx2.request(method, f"{self.url}/{bucket}{path}", headers=headers).status_code
 
 
 @dataclass(frozen=True)
@@ -117,7 +117,7 @@ class OnAzure:
         listing = f"?restype=container&comp=list&prefix={quote(key)}"
         url = f"{self.stack.instance.azure_storage_url}/{bucket.replace('.', '/')}"
         headers = {"Authorization": f"Bearer {self.token}", "x-ms-version": STORAGE_VERSION}
-        return httpx.request(
+        return httpx2.request(
             method,
             url + (listing if action == "list" else f"/{key}"),
             headers=headers | {"x-ms-blob-type": "BlockBlob"},

@@ -11,7 +11,7 @@ from dataclasses import replace
 from datetime import datetime, timedelta
 from typing import Any
 
-import httpx
+import httpx2
 from google.cloud.storage import Client
 from google.oauth2.credentials import Credentials
 from lightkube.resources.core_v1 import ConfigMap
@@ -100,7 +100,7 @@ def backdate_findings(stack: Checkout, warehouse: Warehouse) -> None:
         asked = {"bucket": name, "keys": keys, "seconds": LONG_AGO / timedelta(seconds=1)}
         url = storage_url(stack) + object_age.PATH
         trusted = ssl.create_default_context(cafile=stack.stack_env().get(CA_FILE_VARIABLE))
-        httpx.put(url, json=asked, timeout=60, verify=trusted).raise_for_status()
+        httpx2.put(url, json=asked, timeout=60, verify=trusted).raise_for_status()
         older = (
             (key, kind, earlier(since) if kind == Kind.UNREFERENCED else since)
             for key, kind, since in rows
@@ -140,7 +140,7 @@ def with_soft_delete_on_google_cloud(stack: Checkout, bucket: str) -> Iterator[N
     env = stack.stack_env()
     path = f"{env['GOOGLE_STORAGE_CUSTOM_ENDPOINT']}b/{bucket}"
     login = {"Authorization": f"Bearer {env['GOOGLE_OAUTH_ACCESS_TOKEN']}"}
-    with httpx.Client(headers=login, timeout=30) as google:
+    with httpx2.Client(headers=login, timeout=30) as google:
 
         def configure(bindings: list[Any], kept_s: str) -> None:
             google.put(f"{path}/iam", json={"version": 3, "bindings": bindings}).raise_for_status()

@@ -15,7 +15,7 @@ from contextlib import contextmanager
 from datetime import UTC, datetime, timedelta
 from typing import Any
 
-import httpx
+import httpx2
 import pytest
 from lightkube.resources.core_v1 import Pod
 from lightkube.types import PatchType
@@ -169,7 +169,7 @@ def test_the_deployed_programs_see_real_load(
 
 
 def metrics_page(stack: Checkout) -> str:
-    return httpx.get(f"http://{address_of(stack, SYSTEM, CONTROLLER)}:9100/metrics").text
+    return httpx2.get(f"http://{address_of(stack, SYSTEM, CONTROLLER)}:9100/metrics").text
 
 
 def real_load_is_measured(stack: Checkout) -> None:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-import httpx
+import httpx2
 import pytest
 
 from tests.stack.api_client import api_client, wait_for_service
@@ -10,11 +10,11 @@ from tests.stack.checkout import Checkout
 
 
 @pytest.fixture
-def api(stack: Checkout) -> httpx.Client:
+def api(stack: Checkout) -> httpx2.Client:
     return api_client(stack.instance, timeout_s=30)
 
 
-def test_it_knows_the_deployment_and_its_services(api: httpx.Client) -> None:
+def test_it_knows_the_deployment_and_its_services(api: httpx2.Client) -> None:
     [organization] = api.get("/organizations").json()["result"]
     path = f"/organizations/{organization['id']}"
     for name in ("primary", "reports"):
@@ -23,7 +23,7 @@ def test_it_knows_the_deployment_and_its_services(api: httpx.Client) -> None:
     assert (infrastructure["displayName"], infrastructure["state"]) == ("local", "infra-ready")
 
 
-def test_a_merge_tree_from_the_query_endpoint_is_replicated(api: httpx.Client) -> None:
+def test_a_merge_tree_from_the_query_endpoint_is_replicated(api: httpx2.Client) -> None:
     [organization] = api.get("/organizations").json()["result"]
     path = f"/organizations/{organization['id']}"
     primary = wait_for_service(api, "primary")[1]["id"]

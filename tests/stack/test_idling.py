@@ -14,7 +14,7 @@ from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any
 
-import httpx
+import httpx2
 import pytest
 from lightkube import ApiError
 from lightkube.models.meta_v1 import ObjectMeta
@@ -125,7 +125,7 @@ def controllers(stack: Checkout) -> list[Pod]:
 
 def counted(address: str, outcome: str) -> float:
     line = f'byoc_activator_connections_total{{outcome="{outcome}"}} '
-    page = httpx.get(f"http://{address}:9100/metrics").text
+    page = httpx2.get(f"http://{address}:9100/metrics").text
     found = [row.removeprefix(line) for row in page.splitlines() if row.startswith(line)]
     return float(found[0]) if found else 0.0
 

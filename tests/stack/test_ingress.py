@@ -8,7 +8,7 @@ import uuid
 from collections.abc import Iterator
 from typing import Any
 
-import httpx
+import httpx2
 import pytest
 from lightkube.types import PatchType
 
@@ -51,7 +51,7 @@ def test_sessions_keep_their_replica_and_schemas_are_translated(
     """On the primary, which has two replicas."""
     name = visitor.name.replace(NAME, "primary")
     login = {"user": "default", "password": visitor.password}
-    with httpx.Client(verify=visitor.trusted, params=login, timeout=120, trust_env=False) as http:
+    with httpx2.Client(verify=visitor.trusted, params=login, timeout=120, trust_env=False) as http:
 
         def ask(statement: str, session: int = 0) -> str:
             answer = http.post(

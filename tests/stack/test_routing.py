@@ -11,7 +11,7 @@ from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass, field
 
 import clickhouse_driver
-import httpx
+import httpx2
 import pytest
 
 from clickhouse_byoc.contract.ingress import MIGRATIONS
@@ -60,7 +60,7 @@ def working_pools(stack: Checkout, rows: int) -> Iterator[dict[str, Pool]]:
 
     def https() -> Callable[[str], str]:
         trusted = ssl.create_default_context(cafile=authority)
-        http = httpx.Client(verify=trusted, auth=("default", secret), timeout=120, trust_env=False)
+        http = httpx2.Client(verify=trusted, auth=("default", secret), timeout=120, trust_env=False)
         opened.enter_context(http)
 
         def ask(statement: str) -> str:
@@ -90,15 +90,15 @@ def working_pools(stack: Checkout, rows: int) -> Iterator[dict[str, Pool]]:
 
     def http_inside() -> Callable[[str], str]:
         url, login = f"http://{inside}:8123", ("default", secret)
-        http = httpx.Client(base_url=url, auth=login, timeout=120, trust_env=False)
+        http = httpx2.Client(base_url=url, auth=login, timeout=120, trust_env=False)
         opened.enter_context(http)
 
         def ask(statement: str) -> str:
             try:
                 answer = http.post("/", content=statement)
-            except httpx.ReadError, httpx.RemoteProtocolError:  # closed by the old replica
+            except httpx2.ReadError, httpx2.RemoteProtocolError:  # closed by the old replica
                 answer = http.post("/", content=statement)
-            if answer.status_code == httpx.codes.SERVICE_UNAVAILABLE:  # the same, a moment later
+            if answer.status_code == httpx2.codes.SERVICE_UNAVAILABLE:  # the same, a moment later
                 answer = http.post("/", content=statement)
             assert answer.is_success, answer.text
             return answer.text

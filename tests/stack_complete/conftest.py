@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from pathlib import Path
 
-import httpx
+import httpx2
 import pytest
 
 from tests.stack.checkout import Checkout, clone
@@ -28,7 +28,7 @@ def stack(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Checkout]:
         checkout.byoc("local", "up").ok()
         enforced = {"principals": [f"*{name}*" for name in ADD_ONS]}
         url = f"{checkout.instance.aws_url}/local/iam/enforcement"
-        httpx.put(url, json=enforced, timeout=60).raise_for_status()
+        httpx2.put(url, json=enforced, timeout=60).raise_for_status()
         enable_all(checkout, "tailscale.monitoring=onRequest")
         yield checkout
     finally:

@@ -9,7 +9,7 @@ from contextlib import suppress
 from pathlib import Path
 from urllib.parse import urlsplit
 
-import httpx
+import httpx2
 import pytest
 from lightkube.resources.core_v1 import Pod
 from lightkube.resources.networking_v1 import NetworkPolicy
@@ -34,10 +34,10 @@ def programs() -> Path:
 
 
 @pytest.fixture
-def engineer(stack: Checkout, programs: Path) -> Iterator[httpx.Client]:
+def engineer(stack: Checkout, programs: Path) -> Iterator[httpx2.Client]:
     with (
         join_tailnet(stack.instance, programs) as proxy,
-        httpx.Client(proxy=f"http://{proxy}", timeout=60) as client,
+        httpx2.Client(proxy=f"http://{proxy}", timeout=60) as client,
     ):
         wait_for(lambda: answers(client, prometheus(stack)), within_s=60, what="a route")
         yield client
@@ -47,8 +47,8 @@ def prometheus(stack: Checkout) -> str:
     return f"http://{in_tailnet(monitoring_address(stack, 'prometheus'))}:9090/-/ready"
 
 
-def answers(client: httpx.Client, url: str) -> bool:
-    with suppress(httpx.TransportError):
+def answers(client: httpx2.Client, url: str) -> bool:
+    with suppress(httpx2.TransportError):
         return client.get(url, timeout=3).is_success
     return False
 
@@ -73,13 +73,13 @@ def open_paths(stack: Checkout) -> set[str]:
 
 
 def test_a_session_from_request_to_expiry(
-    stack: Checkout, engineer: httpx.Client, tmp_path: Path
+    stack: Checkout, engineer: httpx2.Client, tmp_path: Path
 ) -> None:
     name = approved(stack, "primary", "--scope", "systemTables")
     stack.byoc("access", "credentials", name, "--sql", str(tmp_path / "sql")).ok()
     sql = json.loads((tmp_path / "sql").read_text())
 
-    def ask(query: str) -> httpx.Response:
+    def ask(query: str) -> httpx2.Response:
         url = f"http://{in_tailnet(sql['host'])}:8123"
         return engineer.post(url, content=query, auth=(sql["user"], sql["password"]))
 
@@ -96,7 +96,7 @@ def test_a_session_from_request_to_expiry(
 
 
 def test_a_session_for_metrics_gets_the_addresses_of_monitoring(
-    stack: Checkout, engineer: httpx.Client, tmp_path: Path
+    stack: Checkout, engineer: httpx2.Client, tmp_path: Path
 ) -> None:
     name = approved(stack, "--scope", "metrics")
     shown = stack.byoc("access", "credentials", name, "--kubeconfig", str(tmp_path / "kube")).ok()
@@ -110,12 +110,12 @@ def test_a_session_for_metrics_gets_the_addresses_of_monitoring(
 
 
 def test_the_workstation_has_no_way_around_the_router(
-    stack: Checkout, engineer: httpx.Client
+    stack: Checkout, engineer: httpx2.Client
 ) -> None:
     assert not answers(engineer, f"http://{monitoring_address(stack, 'prometheus')}:9090/-/ready")
 
 
-def test_a_new_pod_is_the_same_node(stack: Checkout, engineer: httpx.Client) -> None:
+def test_a_new_pod_is_the_same_node(stack: Checkout, engineer: httpx2.Client) -> None:
     def pods() -> set[str]:
         return {pod.metadata.name for pod in stack.kube().list(Pod, **ROUTER)}
 
@@ -137,6 +137,6 @@ def test_a_wrong_key_is_refused(stack: Checkout, programs: Path, tmp_path: Path)
 
 
 def test_a_command_runs_in_the_tailnet(stack: Checkout) -> None:
-    script = "import httpx, sys; print(httpx.get(sys.argv[1], timeout=60).text)"
+    script = "import httpx2, sys; print(httpx2.get(sys.argv[1], timeout=60).text)"
     words = (sys.executable, "-c", script, prometheus(stack))
     assert "Ready" in stack.byoc("local", "tailnet", "--", *words).ok().out

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 
-import httpx
+import httpx2
 import pytest
 from lightkube.generic_resource import create_namespaced_resource
 from lightkube.types import PatchType
@@ -39,8 +39,8 @@ def test_names_resolve_while_the_emulated_aws_hangs(stack: Checkout) -> None:
 def test_a_scraper_outside_the_cluster_needs_its_token(stack: Checkout) -> None:
     caller = visitor(stack, "metrics")
 
-    def scrape(token: str) -> httpx.Response:
-        with httpx.Client(verify=caller.trusted, timeout=60) as client:
+    def scrape(token: str) -> httpx2.Response:
+        with httpx2.Client(verify=caller.trusted, timeout=60) as client:
             return client.get(
                 f"https://{caller.address}:{HTTPS_PORT}/metrics",
                 headers={"Authorization": f"Bearer {token}", "Host": caller.name},
@@ -73,7 +73,7 @@ def test_the_certificate_is_renewed_while_queries_go_on(stack: Checkout) -> None
 
 
 def test_iam_allowed_every_call_of_the_add_ons(stack: Checkout) -> None:
-    calls = httpx.get(f"{stack.instance.aws_url}/local/iam/trace", timeout=60).json()
+    calls = httpx2.get(f"{stack.instance.aws_url}/local/iam/trace", timeout=60).json()
     changes = [call for call in calls if call["operation"] == "ChangeResourceRecordSets"]
     assert all(any(name in call["principal"] for call in changes) for name in ADD_ONS)
     steps = [step for call in calls for step in call["decided"]]

@@ -5,7 +5,7 @@ from __future__ import annotations
 import uuid
 from pathlib import Path
 
-import httpx
+import httpx2
 import pytest
 from clickhouse_connect.driver.exceptions import DatabaseError
 from lightkube.resources.core_v1 import Pod
@@ -85,7 +85,7 @@ def test_old_samples_get_through_the_bucket_to_a_query(stack: Checkout, tmp_path
             "time": (LAST_YEAR + 10) * 60,
             "storeMatch[]": f'{{__address__="{store.status.podIP}:10901"}}',
         }
-        found = httpx.get(url, params=asked, timeout=60).json().get("data", {}).get("result", ())
+        found = httpx2.get(url, params=asked, timeout=60).json().get("data", {}).get("result", ())
         return [each["value"][1] for each in found] == ["10"]
 
     url = f"http://{monitoring_address(stack, 'thanos-query')}:10902/api/v1/query"

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import Any
 
-import httpx
+import httpx2
 import pytest
 from clickhouse_connect.driver.exceptions import DatabaseError
 
@@ -29,7 +29,7 @@ def without_role(stack: Checkout, bucket: str) -> Iterator[None]:
     env = stack.stack_env()
     path = f"{env['GOOGLE_STORAGE_CUSTOM_ENDPOINT']}b/{bucket}/iam"
     login = {"Authorization": f"Bearer {env['GOOGLE_OAUTH_ACCESS_TOKEN']}"}
-    with httpx.Client(headers=login, timeout=30) as google:
+    with httpx2.Client(headers=login, timeout=30) as google:
         asked = {"optionsRequestedPolicyVersion": 3}
         policy: dict[str, Any] = google.get(path, params=asked).raise_for_status().json()
         bindings = policy["bindings"]

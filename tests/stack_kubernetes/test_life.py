@@ -10,7 +10,7 @@ import secrets
 from collections.abc import Iterator
 from pathlib import Path
 
-import httpx
+import httpx2
 import pytest
 from lightkube.resources.core_v1 import Pod
 
@@ -197,7 +197,7 @@ def test_keys_rotate_and_the_store_restarts_under_load(stack: Checkout) -> None:
         }
 
     def refusals() -> set[bool]:
-        pages = (httpx.get(f"http://{pod.status.podIP}:{SIGNER_PORT}").text for pod in servers())
+        pages = (httpx2.get(f"http://{pod.status.podIP}:{SIGNER_PORT}").text for pod in servers())
         return {"byoc_bucket_keys_refused 0.0" not in page for page in pages}
 
     before = starts()

@@ -3,7 +3,7 @@
 import threading
 import tracemalloc
 
-import httpx
+import httpx2
 import pytest
 from prometheus_client import CollectorRegistry
 
@@ -25,19 +25,19 @@ class Deployment:
         self.asked, self.away, self.now_s = [], False, 0.0
         self.file = folder / "tokens"
         self.file.write_text(f"{TOKEN}\n")
-        client = httpx.Client(transport=httpx.MockTransport(self.prometheus))
+        client = httpx2.Client(transport=httpx2.MockTransport(self.prometheus))
         page = Page(Prometheus("http://prometheus", client=client), lambda: self.now_s)
         self.server = Server(("127.0.0.1", 0), Tokens(self.file), page, CollectorRegistry())
         threading.Thread(target=self.server.serve_forever, daemon=True).start()
 
     def prometheus(self, request):
         self.asked.append(request.url.params["match[]"])
-        return httpx.Response(503 if self.away else 200, text=FEDERATED)
+        return httpx2.Response(503 if self.away else 200, text=FEDERATED)
 
     def scrape(self, authorization=f"Bearer {TOKEN}", path="/metrics"):
         url = f"http://127.0.0.1:{self.server.server_address[1]}{path}"
         headers = {"Authorization": authorization} if authorization else {}
-        return httpx.get(url, headers=headers, trust_env=False)
+        return httpx2.get(url, headers=headers, trust_env=False)
 
 
 @pytest.fixture
@@ -88,8 +88,8 @@ def test_many_scrapers_are_one_question(deployment):
 
 
 def page_of(chunks):
-    transport = httpx.MockTransport(lambda _: httpx.Response(200, content=chunks))
-    return Page(Prometheus("http://prometheus", client=httpx.Client(transport=transport)))
+    transport = httpx2.MockTransport(lambda _: httpx2.Response(200, content=chunks))
+    return Page(Prometheus("http://prometheus", client=httpx2.Client(transport=transport)))
 
 
 def test_the_answer_of_prometheus_is_never_in_memory_as_a_whole():
@@ -108,7 +108,7 @@ def test_the_answer_of_prometheus_is_never_in_memory_as_a_whole():
 def test_an_answer_that_breaks_off_is_not_passed_on():
     def chunks():
         yield FEDERATED.encode()
-        raise httpx.ReadError("connection reset")
+        raise httpx2.ReadError("connection reset")
 
     with pytest.raises(MetricsError, match="connection reset"):
         page_of(chunks()).text()

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-import httpx
+import httpx2
 from clickhouse_connect.driver.client import Client
 from lightkube.resources.apiextensions_v1 import CustomResourceDefinition
 from lightkube.resources.apps_v1 import StatefulSet
@@ -107,11 +107,11 @@ def add_seeded_replica(stack: Checkout) -> None:
     require_seeded(stack, "reports")
 
 
-def sign_in(stack: Checkout, service: str) -> tuple[httpx.Client, str]:
+def sign_in(stack: Checkout, service: str) -> tuple[httpx2.Client, str]:
     """A client of the administrator, and the path of the saved queries. An API key has none."""
     api = api_client(stack.instance, timeout_s=60)
     path, _ = wait_for_service(api, service)
-    person = httpx.Client(base_url=api.base_url, timeout=60)
+    person = httpx2.Client(base_url=api.base_url, timeout=60)
     login = {"email": EMAIL, "password": stack.instance.administrator_password_file.read_text()}
     session = person.post(api.base_url.join("/auth/sign-in"), json=login).raise_for_status()
     person.headers["X-Form-Token"] = session.json()["result"]["formToken"]

@@ -1,7 +1,7 @@
 """Where the genuine scheduler places replicas while the ones they replace still run."""
 
 from collections.abc import Iterator, Mapping
-from dataclasses import replace
+from copy import replace
 
 import pytest
 from lightkube import Client

@@ -97,7 +97,7 @@ def send_sql(
     statements = wanted(query, rows)
     with RowSource(statements, file=rows, stdin=query not in (None, STDIN)) as source:
         cluster = connect(stack)
-        # Only now, so that httpx is imported while Pulumi exports the state.
+        # Only now, so that httpx2 is imported while Pulumi exports the state.
         from clickhouse_byoc.cli.sql.password import password
         from clickhouse_byoc.cli.sql.session import send_all
         from clickhouse_byoc.contract.serving_state import serving_state

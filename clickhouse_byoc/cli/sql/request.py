@@ -10,7 +10,7 @@ import uuid
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 
-import httpx
+import httpx2
 
 from clickhouse_byoc.cli.errors import CliError
 from clickhouse_byoc.cli.output import say
@@ -45,7 +45,7 @@ class Request:
             yield from self.rows
 
 
-def send(client: httpx.Client, target: Target, request: Request) -> None:
+def send(client: httpx2.Client, target: Target, request: Request) -> None:
     """Raises CliError with ClickHouse's message if the statement fails."""
     started_s = time.monotonic()
     query_id = str(uuid.uuid4())
@@ -62,9 +62,9 @@ def send(client: httpx.Client, target: Target, request: Request) -> None:
             count = print_answer(response, table=table)
             if request.expects_rows and received_nothing(response):
                 say("The INSERT received no rows.")
-    except httpx.RemoteProtocolError as error:
+    except httpx2.RemoteProtocolError as error:
         raise CliError(f"The response was interrupted: {error}", see_log(query_id)) from error
-    except httpx.HTTPError as error:
+    except httpx2.HTTPError as error:
         raise CliError(
             f"The service is not responding: {error or type(error).__name__}",
             "`byoc service list` shows whether its replicas are ready.",
@@ -75,7 +75,7 @@ def send(client: httpx.Client, target: Target, request: Request) -> None:
         say(f"{outcome(response, count)} in {duration(time.monotonic() - started_s)}")
 
 
-def outcome(response: httpx.Response, printed: int | None) -> str:
+def outcome(response: httpx2.Response, printed: int | None) -> str:
     """Counts the rows printed, or else those written, which include those of materialized views."""
     if printed is not None:
         return rows_text(printed)
@@ -87,7 +87,7 @@ def rows_text(count: int) -> str:
     return "1 row" if count == 1 else f"{count:,} rows"
 
 
-def summary_of(response: httpx.Response) -> dict[str, str]:
+def summary_of(response: httpx2.Response) -> dict[str, str]:
     return dict(json.loads(response.headers.get(SUMMARY_HEADER, "{}")))
 
 
@@ -96,7 +96,7 @@ def parameters(request: Request, query_id: str, *, table: bool) -> dict[str, str
     return {**request.parameters, "default_format": asked, "query_id": query_id}
 
 
-def refuse_errors(response: httpx.Response) -> None:
+def refuse_errors(response: httpx2.Response) -> None:
     if response.status_code == OK:
         return
     text = last_of(response)
@@ -106,12 +106,12 @@ def refuse_errors(response: httpx.Response) -> None:
     raise CliError(f"HTTP {response.status_code}: {text.strip() or response.reason_phrase}")
 
 
-def received_nothing(response: httpx.Response) -> bool:
+def received_nothing(response: httpx2.Response) -> bool:
     """This happens, for example, with a file that has only a header."""
     return summary_of(response).get("read_rows") == "0"
 
 
-def last_of(response: httpx.Response) -> str:
+def last_of(response: httpx2.Response) -> str:
     """The end of a response, where the error follows the rows already sent."""
     tail = b""
     for chunk in response.iter_bytes():
@@ -124,7 +124,7 @@ def server_error(text: str) -> str | None:
     return found[-1] if found else None
 
 
-def print_answer(response: httpx.Response, *, table: bool) -> int | None:
+def print_answer(response: httpx2.Response, *, table: bool) -> int | None:
     """Returns the number of rows if they are printed as a table."""
     # The statement may set its own format.
     if not table or response.headers.get(FORMAT_HEADER, TABLE_FORMAT) != TABLE_FORMAT:
@@ -137,14 +137,14 @@ def print_answer(response: httpx.Response, *, table: bool) -> int | None:
     return print_rows(stream_lines(response.iter_text()), Console(highlight=False))
 
 
-def copy(response: httpx.Response) -> None:
+def copy(response: httpx2.Response) -> None:
     """Streams the response. A query that fails midway ends it with an error or cuts it off."""
     tail = b""
     try:
         for chunk in response.iter_bytes():
             sys.stdout.buffer.write(chunk)
             tail = (tail + chunk)[-CHUNK_BYTES:]
-    except httpx.RemoteProtocolError as error:
+    except httpx2.RemoteProtocolError as error:
         problem = server_error(tail.decode(errors="replace"))
         raise CliError(problem or f"The response was interrupted: {error}") from error
     finally:

@@ -18,7 +18,7 @@ from clickhouse_byoc.sql.script import Rows, Statement
 from clickhouse_byoc.sql.statement import first_word
 
 if TYPE_CHECKING:
-    import httpx
+    import httpx2
 
     from clickhouse_byoc.cli.sql.input import RowSource
     from clickhouse_byoc.operations.sql.target import Target
@@ -49,7 +49,7 @@ class Session:
 
 
 def send_all(
-    client: httpx.Client,
+    client: httpx2.Client,
     target: Target,
     statements: list[Statement],
     source: RowSource,
@@ -82,7 +82,7 @@ def send_all(
 
 
 def send_replicating(
-    client: httpx.Client, target: Target, request: Request, *, may_lag: bool = False
+    client: httpx2.Client, target: Target, request: Request, *, may_lag: bool = False
 ) -> None:
     """Translates a schema statement, whose session stays open for that and expires later. An INSERT
     first waits for the rows that it reads, unless the replica `may_lag`."""

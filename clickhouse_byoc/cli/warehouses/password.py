@@ -91,7 +91,7 @@ def wait_until_accepted(
 
 
 def accepts(cluster: Cluster, pod: Document, password: str) -> bool:
-    import httpx
+    import httpx2
 
     from clickhouse_byoc.operations.sql.target import HTTP_PORT, Target, client_for, is_reachable
     from clickhouse_byoc.operations.sql.tunnel import PodPort
@@ -110,6 +110,6 @@ def accepts(cluster: Cluster, pod: Document, password: str) -> bool:
             answer = client.get(
                 target.base, params={"query": "SELECT 1"}, headers=target.headers(), timeout=10
             )
-    except httpx.HTTPError, CliError:  # the caller keeps waiting
+    except httpx2.HTTPError, CliError:  # the caller keeps waiting
         return False
     return answer.is_success

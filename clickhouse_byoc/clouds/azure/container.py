@@ -11,7 +11,7 @@ from typing import Any, BinaryIO
 from urllib.parse import quote, urlsplit
 from xml.etree import ElementTree
 
-import httpx
+import httpx2
 
 from clickhouse_byoc.clouds.azure.endpoints import BLOB, child_url
 from clickhouse_byoc.clouds.azure.rest import Api, AzureCallError
@@ -40,10 +40,10 @@ class Container:
         except ValueError as error:
             raise AzureCallError(str(error)) from error
 
-    def call(self, method: str, key: str, **request: Any) -> httpx.Response:
+    def call(self, method: str, key: str, **request: Any) -> httpx2.Response:
         return self.api.call(method, f"{self.url}/{quote(key)}", **request)
 
-    def find(self, method: str, key: str, **request: Any) -> httpx.Response | None:
+    def find(self, method: str, key: str, **request: Any) -> httpx2.Response | None:
         """Returns None if the blob does not exist. A missing container is an error."""
         try:
             return self.call(method, key, **request)
@@ -60,7 +60,7 @@ class Container:
             headers = {"x-ms-range": wanted, "If-Match": found["etag"]}
             yield self.call("GET", key, headers=headers).content
 
-    def write(self, key: str, content: bytes) -> httpx.Response:
+    def write(self, key: str, content: bytes) -> httpx2.Response:
         return self.call("PUT", key, headers={"x-ms-blob-type": "BlockBlob"}, content=content)
 
     def upload(self, key: str, source: BinaryIO) -> None:
@@ -124,7 +124,7 @@ class Container:
             if not query["marker"]:
                 return
 
-    def delete_blob(self, key: str) -> httpx.Response:
+    def delete_blob(self, key: str) -> httpx2.Response:
         return self.call("DELETE", key)
 
     def delete(self, keys: Sequence[str]) -> None:
@@ -167,7 +167,7 @@ class Container:
         }
 
 
-def xml_of(answer: httpx.Response, root: str) -> ElementTree.Element:
+def xml_of(answer: httpx2.Response, root: str) -> ElementTree.Element:
     try:
         found = ElementTree.fromstring(answer.content)  # noqa: S314 - from Azure, over TLS
     except ElementTree.ParseError as error:

@@ -11,14 +11,14 @@ from email.utils import formatdate
 from functools import cached_property
 from typing import Any
 
-import httpx
+import httpx2
 
 from clickhouse_byoc.clouds.azure.identity import STORAGE_SCOPE, Credential, CredentialError
 from clickhouse_byoc.common.connection_pool import shared_client
 from clickhouse_byoc.common.http_statuses import TRANSIENT_STATUSES
 
 STORAGE_VERSION = "2023-11-03"
-TIMEOUT = httpx.Timeout(30, connect=5)
+TIMEOUT = httpx2.Timeout(30, connect=5)
 BRIEFLY, PATIENTLY = (0.3, 1.0, 3.0), (0.5, 2.0, 4.0, 8.0, 15.0, 30.0, 60.0)
 """Pauses in seconds. The controller has other work; one failure ends a listing of millions."""
 MESSAGE = re.compile(r'<Message>([^<\n]*)|"message":\s*"(.*?)(?:\\[rn]|")')
@@ -42,21 +42,21 @@ class Api:
     environment: Mapping[str, str] = field(default_factory=lambda: os.environ, repr=False)
 
     @cached_property
-    def http(self) -> httpx.Client:
+    def http(self) -> httpx2.Client:
         trusted = self.environment.get("SSL_CERT_FILE")
         verify = ssl.create_default_context(cafile=trusted) if trusted else True
         return shared_client(timeout=TIMEOUT, verify=verify)
 
     def call(
         self, method: str, url: str, headers: Mapping[str, str] | None = None, **request: Any
-    ) -> httpx.Response:
+    ) -> httpx2.Response:
         """Raises AzureCallError."""
         for pause_s in self.pauses_s:
             try:
                 return self.call_once(method, url, headers or {}, request)
             except AzureCallError as error:
                 if error.status not in TRANSIENT_STATUSES and not isinstance(
-                    error.__cause__, httpx.HTTPError
+                    error.__cause__, httpx2.HTTPError
                 ):
                     raise
             time.sleep(pause_s)
@@ -64,13 +64,13 @@ class Api:
 
     def call_once(
         self, method: str, url: str, headers: Mapping[str, str], request: Mapping[str, Any]
-    ) -> httpx.Response:
+    ) -> httpx2.Response:
         own = {"Authorization": self.authorization(), "x-ms-date": formatdate(usegmt=True)}
         try:
             answer = self.http.request(
                 method, url, headers={**self.headers, **own, **headers}, **request
             )
-        except (httpx.HTTPError, httpx.InvalidURL) as error:
+        except (httpx2.HTTPError, httpx2.InvalidURL) as error:
             raise AzureCallError(str(error) or type(error).__name__) from error
         if answer.is_success:
             return answer

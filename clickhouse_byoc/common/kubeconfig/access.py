@@ -67,7 +67,7 @@ def is_due(credential: Credential) -> bool:
 
 
 class ServerNameContext(ssl.SSLContext):
-    """Applies tls-server-name. httpx has an option for that, but ignores it behind a proxy."""
+    """Applies tls-server-name. httpx2 has an option for that, but ignores it behind a proxy."""
 
     server_name: str | None = None
 

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from itertools import filterfalse
 from typing import Any
 
-import httpx
+import httpx2
 
 from clickhouse_byoc.errors import (
     ChangedMeanwhileError,
@@ -55,13 +55,13 @@ def translate_errors(doing: str, remedies: Remedies = OF_DEPLOYMENT) -> Iterator
     """Converts API and connection errors to OperationError."""
     try:
         yield
-    except httpx.HTTPStatusError as error:
+    except httpx2.HTTPStatusError as error:
         status, code = status_of(error), error.response.status_code
         message = message_of(status) or error.response.reason_phrase
         if code == FORBIDDEN and POLICY_DENIAL in status.get("message", ""):
             raise ForbiddenError(f"Cannot {doing}: {message}") from error
         raise refusal(doing, code, message, remedies) from error
-    except httpx.HTTPError as error:
+    except httpx2.HTTPError as error:
         raise UnreachableError(
             f"Cannot {doing}: the API server does not respond ({error or type(error).__name__}).",
             remedies.unreachable,
@@ -70,7 +70,7 @@ def translate_errors(doing: str, remedies: Remedies = OF_DEPLOYMENT) -> Iterator
         raise OperationError(f"Cannot {doing}: {error}", "Check the kubeconfig.") from error
 
 
-def status_of(error: httpx.HTTPStatusError) -> dict[str, Any]:
+def status_of(error: httpx2.HTTPStatusError) -> dict[str, Any]:
     """Returns an empty status if the response is not from the API server but, say, a proxy."""
     try:
         status = error.response.json()

@@ -48,10 +48,10 @@ def lightkube_client(
 
 
 def context_of(config: SingleConfig, namespace: str) -> Context:
-    cluster: Any = config.cluster
-    user: Any = config.user
-    section = {"server": cluster.server, **cluster.to_dict()}
-    document = kubeconfig(section, user.to_dict() if user else {}, namespace)
+    from msgspec import to_builtins
+
+    section = {"server": config.cluster.server, **to_builtins(config.cluster)}
+    document = kubeconfig(section, to_builtins(config.user) or {}, namespace)
     if config.fname:
         document = with_absolute_paths(document, Path(config.fname).absolute().parent)
     return current_context(document)

@@ -5,9 +5,10 @@ from contextlib import contextmanager
 from datetime import datetime, timedelta
 from typing import Any
 
-import httpx
+import httpx2
 from lightkube import AsyncClient, Client
 from lightkube.core.exceptions import ApiError
+from lightkube.core.resource import api_info
 from lightkube.generic_resource import GenericNamespacedResource, create_namespaced_resource
 from lightkube.models.authentication_v1 import TokenRequestSpec
 from lightkube.models.meta_v1 import ObjectMeta, Status
@@ -81,7 +82,7 @@ class KubeClient:
     def __init__(self, client: Client) -> None:
         self.client = client
         # lightkube prepares a class on first use, which is not thread-safe.
-        Status.from_dict({})  # type: ignore[no-untyped-call]
+        Status.from_dict({})
 
     def find(self, kind: str, namespace: str, name: str) -> Document | None:
         try:
@@ -97,7 +98,7 @@ class KubeClient:
     def list(self, kind: str, namespace: str, labels: Mapping[str, str]) -> list[Document]:
         with translate_errors(f"list {kind} in {namespace}"):
             found = self.client.list(RESOURCES[kind], namespace=namespace, labels=dict(labels))
-            return [dict(item) for item in found]
+            return [with_kind(item, kind) for item in found]
 
     def look_up(self, kind: str, namespace: str, term: Term) -> Sequence[Document]:
         """Finds objects of our own kinds. A cache answers without reading the other objects."""
@@ -106,9 +107,8 @@ class KubeClient:
     def stream(self, kind: str, namespace: str) -> Iterator[Document]:
         """Reads page by page, so memory does not grow with the number of objects."""
         with translate_errors(f"list {kind} in {namespace}"):
-            yield from map(
-                dict, self.client.list(RESOURCES[kind], namespace=namespace, chunk_size=PAGE_SIZE)
-            )
+            found = self.client.list(RESOURCES[kind], namespace=namespace, chunk_size=PAGE_SIZE)
+            yield from (with_kind(item, kind) for item in found)
 
     def names_with_events(self, kind: str, namespace: str, reasons: Sequence[str]) -> set[str]:
         """Names of objects that have a stored event with one of these reasons."""
@@ -121,7 +121,7 @@ class KubeClient:
     def events(self, namespace: str, fields: Mapping[str, str]) -> Sequence[Document]:
         with translate_errors(f"list events in {namespace}"):
             found = self.client.list(RESOURCES["Event"], namespace=namespace, fields=dict(fields))
-            return [dict(event) for event in found]
+            return [with_kind(event, "Event") for event in found]
 
     def log(
         self, namespace: str, pod: str, container: str, *, lines: int, previous: bool
@@ -240,11 +240,11 @@ def translate_errors(doing: str) -> Iterator[None]:
     except ApiError as error:
         kind = ERRORS_BY_STATUS.get(error.status.code or 0, KubeError)
         raise kind(f"could not {doing}: {error.status.message}") from error
-    except httpx.HTTPError as error:
+    except httpx2.HTTPError as error:
         raise KubeError(f"could not {doing}: {error or type(error).__name__}") from error
 
 
-def connection_for(client: Client | AsyncClient) -> httpx.Client:
+def connection_for(client: Client | AsyncClient) -> httpx2.Client:
     """A separate connection pool, with the same server and credentials."""
     return http_client(access_of(client.config))
 
@@ -267,3 +267,9 @@ def contains(current: Any, wanted: Any) -> bool:
             and all(contains(ours, theirs) for ours, theirs in zip(current, wanted, strict=True))
         )
     return bool(current == wanted)
+
+
+def with_kind(item: Mapping[str, Any], kind: str) -> Document:
+    """Adds the two fields that the items of a list lack, unless they are custom resources."""
+    resource = api_info(RESOURCES[kind]).resource
+    return {"apiVersion": resource.api_version, "kind": resource.kind, **item}

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 
-import httpx
+import httpx2
 
 from clickhouse_byoc.sql.forms import Reply, failure
 from clickhouse_byoc.sql.refusals import EXCEPTION_CODE, NETWORK_ERROR
@@ -12,19 +12,19 @@ from clickhouse_byoc.sql.refusals import EXCEPTION_CODE, NETWORK_ERROR
 MAX_ANSWER_BYTES = 8 << 20
 """Of a schema statement or a question. The results of queries are streamed."""
 STATUSES = {
-    **dict.fromkeys(("192", "193", "497", "516"), httpx.codes.FORBIDDEN),
-    **dict.fromkeys(("46", "47", "60", "81", "115"), httpx.codes.NOT_FOUND),
-    "194": httpx.codes.UNAUTHORIZED,
-    "202": httpx.codes.SERVICE_UNAVAILABLE,
-    "290": httpx.codes.REQUEST_ENTITY_TOO_LARGE,
-    NETWORK_ERROR: httpx.codes.BAD_GATEWAY,
+    **dict.fromkeys(("192", "193", "497", "516"), httpx2.codes.FORBIDDEN),
+    **dict.fromkeys(("46", "47", "60", "81", "115"), httpx2.codes.NOT_FOUND),
+    "194": httpx2.codes.UNAUTHORIZED,
+    "202": httpx2.codes.SERVICE_UNAVAILABLE,
+    "290": httpx2.codes.REQUEST_ENTITY_TOO_LARGE,
+    NETWORK_ERROR: httpx2.codes.BAD_GATEWAY,
 }
 
 
 @dataclass(frozen=True, kw_only=True)
 class Answer:
-    status: int = httpx.codes.OK
-    headers: httpx.Headers = field(default_factory=httpx.Headers)
+    status: int = httpx2.codes.OK
+    headers: httpx2.Headers = field(default_factory=httpx2.Headers)
     body: bytes = b""
     """The body as the server sent it, possibly compressed."""
 
@@ -32,8 +32,8 @@ class Answer:
     def of(error: Reply) -> Answer:
         headers = {EXCEPTION_CODE: error.code, "Content-Type": "text/plain; charset=UTF-8"}
         return Answer(
-            status=STATUSES.get(error.code, httpx.codes.BAD_REQUEST),
-            headers=httpx.Headers(headers),
+            status=STATUSES.get(error.code, httpx2.codes.BAD_REQUEST),
+            headers=httpx2.Headers(headers),
             body=f"{error.text}\n".encode(),
         )
 
@@ -44,7 +44,7 @@ class Answer:
     @property
     def code(self) -> str:
         """An error without a code is from the activator."""
-        otherwise = "" if self.status == httpx.codes.OK else NETWORK_ERROR
+        otherwise = "" if self.status == httpx2.codes.OK else NETWORK_ERROR
         return str(self.headers.get(EXCEPTION_CODE, otherwise))
 
     @property

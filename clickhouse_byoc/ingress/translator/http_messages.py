@@ -8,7 +8,7 @@ from contextlib import aclosing, suppress
 from dataclasses import dataclass
 from urllib.parse import unquote_to_bytes
 
-import httpx
+import httpx2
 
 from clickhouse_byoc.contract.ingress import ADDRESS_HEADER, CLIENT_HEADER
 from clickhouse_byoc.ingress.translator.answers import Answer
@@ -110,20 +110,20 @@ def encode_answer(answer: Answer) -> bytes:
     return encode_head(answer.status, answer.headers, length) + answer.body
 
 
-async def stream_response(response: httpx.Response, writer: asyncio.StreamWriter) -> None:
+async def stream_response(response: httpx2.Response, writer: asyncio.StreamWriter) -> None:
     """A response that breaks off gets no last chunk, so that the client notices."""
     writer.write(encode_head(response.status_code, response.headers, b"Transfer-Encoding: chunked"))
     async with aclosing(response):
-        with suppress(httpx.HTTPError):  # the client misses the last chunk
+        with suppress(httpx2.HTTPError):  # the client misses the last chunk
             async for chunk in response.aiter_raw():
                 writer.write(b"%x\r\n%s\r\n" % (len(chunk), chunk))
                 await writer.drain()
             writer.write(b"0\r\n\r\n")
 
 
-def encode_head(status: int, headers: httpx.Headers, framing: bytes) -> bytes:
+def encode_head(status: int, headers: httpx2.Headers, framing: bytes) -> bytes:
     lines = [
-        f"HTTP/1.1 {status} {httpx.codes.get_reason_phrase(status)}".encode(),
+        f"HTTP/1.1 {status} {httpx2.codes.get_reason_phrase(status)}".encode(),
         *(b"%s: %s" % pair for pair in headers.raw if pair[0].lower() not in HOP_BY_HOP_HEADERS),
     ]
     return b"\r\n".join([*lines, framing, b"Connection: close", b"", b""])

@@ -7,7 +7,7 @@ import uuid
 from contextlib import closing
 from functools import partial
 
-import httpx
+import httpx2
 
 from clickhouse_byoc.contract.ingress import ADDRESS_HEADER, CLIENT_HEADER, MARK_HEADER
 from clickhouse_byoc.contract.ports import HTTP_PORT
@@ -51,7 +51,7 @@ ENCODINGS = (b"content-encoding", b"decompress")
 
 
 async def serve_http(
-    transport: httpx.AsyncBaseTransport,
+    transport: httpx2.AsyncBaseTransport,
     directory: Directory,
     reader: asyncio.StreamReader,
     writer: asyncio.StreamWriter,
@@ -75,7 +75,7 @@ async def serve_http(
             answer = await with_keep_alive(work, writer, sign, KEEP_ALIVE_S)
         except StepError as error:
             answer = Answer.of(error.reply)
-        if isinstance(answer, httpx.Response):
+        if isinstance(answer, httpx2.Response):
             await stream_response(answer, writer)
             return
     request.body = b""
@@ -122,7 +122,7 @@ async def relay(request: Request, writer: asyncio.StreamWriter) -> None:
         await forward(answers, writer)
 
 
-def session_of(request: Request, transport: httpx.AsyncBaseTransport) -> HttpSession:
+def session_of(request: Request, transport: httpx2.AsyncBaseTransport) -> HttpSession:
     """All steps have the same id, by which KILL QUERY finds the statement."""
     query_id = (
         request.parameter("query_id") or request.header(ID_HEADER) or str(uuid.uuid4()).encode()
@@ -140,7 +140,7 @@ def session_of(request: Request, transport: httpx.AsyncBaseTransport) -> HttpSes
 
 async def answer_request(
     http: HttpSession, directory: Directory, request: Request, share: Share
-) -> Answer | httpx.Response:
+) -> Answer | httpx2.Response:
     """Reads the rest of the statement only after the server has accepted the login."""
     client = await log_in(http, http, directory, share)
     if isinstance(client, Answer):
@@ -163,7 +163,7 @@ async def answer_request(
     return await client.watch(await_response(client, request, await prepare_query(client, text)))
 
 
-async def await_response(client: Client, request: Request, text: bytes) -> Answer | httpx.Response:
+async def await_response(client: Client, request: Request, text: bytes) -> Answer | httpx2.Response:
     if text != request.text:
         client.http.headers = override(
             client.http.headers, {MARK_HEADER.decode(): client.trail.mark}
@@ -176,11 +176,11 @@ async def await_response(client: Client, request: Request, text: bytes) -> Answe
     return await pass_on(client.http, request)
 
 
-async def pass_on(http: HttpSession, request: Request) -> Answer | httpx.Response:
+async def pass_on(http: HttpSession, request: Request) -> Answer | httpx2.Response:
     """Returns the response unread. The rest of the request is sent as it arrives."""
     kept = [pair for pair in request.parameters if pair[0] in (b"query", CLOSE_SESSION.encode())]
     body = request.whole_body() if len(request.body) > STATEMENT_START_BYTES else request.body
     try:
         return await http.post(http.headers, [*http.parameters, *kept], body)
-    except httpx.HTTPError as error:
+    except httpx2.HTTPError as error:
         return no_answer(http.address, type(error).__name__)

@@ -8,7 +8,7 @@ from contextlib import aclosing
 from dataclasses import dataclass, replace
 from urllib.parse import urlencode
 
-import httpx
+import httpx2
 
 from clickhouse_byoc.contract.ingress import MARK_HEADER
 from clickhouse_byoc.contract.ports import HTTP_PORT
@@ -43,7 +43,7 @@ SAME_ID_IS_RUNNING, SAME_ID_PAUSES_S = "216", (0.01, 0.1, 0.5)
 
 @dataclass(kw_only=True)
 class HttpSession:
-    transport: httpx.AsyncBaseTransport
+    transport: httpx2.AsyncBaseTransport
     address: str
     """Address of the client's replica, or of the service while it sleeps."""
     headers: Pairs
@@ -75,10 +75,10 @@ class HttpSession:
                 aclosing(await self.start(form, mark)) as response,
             ):
                 return await self.read(form, response)
-        except (httpx.HTTPError, TimeoutError) as error:
+        except (httpx2.HTTPError, TimeoutError) as error:
             return no_answer(self.address, type(error).__name__)
 
-    async def start(self, form: Form, mark: str) -> httpx.Response:
+    async def start(self, form: Form, mark: str) -> httpx2.Response:
         if isinstance(form, Page):
             return await self.request("GET", form.text, [], b"")
         settings = {"wait_end_of_query": "1", **form.settings}  # so that headers show each error
@@ -97,8 +97,8 @@ class HttpSession:
             return await self.post(headers, parameters, form.text)
         return await self.post(headers, [*parameters, (b"query", form.text)], self.attachment)
 
-    async def read(self, form: Form, response: httpx.Response) -> Answer:
-        status = httpx.codes.OK if isinstance(form, Page) else response.status_code
+    async def read(self, form: Form, response: httpx2.Response) -> Answer:
+        status = httpx2.codes.OK if isinstance(form, Page) else response.status_code
         answer, body = Answer(status=status, headers=response.headers), bytearray()
         is_wanted = not (answer.ok and isinstance(form, Record | Copy))
         async for chunk in response.aiter_raw():
@@ -109,7 +109,7 @@ class HttpSession:
 
     async def post(
         self, headers: Pairs, parameters: Pairs, body: bytes | AsyncIterator[bytes]
-    ) -> httpx.Response:
+    ) -> httpx2.Response:
         """A server may still list the last step, whose id is the same, just after its answer."""
         target = f"/?{urlencode(parameters)}".encode()
         for pause_s in SAME_ID_PAUSES_S if isinstance(body, bytes) else ():
@@ -122,11 +122,11 @@ class HttpSession:
 
     async def request(
         self, method: str, target: bytes, headers: Pairs, body: bytes | AsyncIterator[bytes]
-    ) -> httpx.Response:
-        url = httpx.URL(scheme="http", host=self.address, port=HTTP_PORT)
+    ) -> httpx2.Response:
+        url = httpx2.URL(scheme="http", host=self.address, port=HTTP_PORT)
         extensions = {"target": target, "timeout": {"connect": CONNECT_TIMEOUT_S}}
         return await self.transport.handle_async_request(
-            httpx.Request(method, url, headers=headers, content=body, extensions=extensions)
+            httpx2.Request(method, url, headers=headers, content=body, extensions=extensions)
         )
 
 
@@ -136,10 +136,10 @@ def is_needed(parameter: bytes, question: Question) -> bool:
     return parameter in LOGIN_PARAMETERS or carries_to_questions(parameter.decode("latin-1"))
 
 
-def new_transport() -> httpx.AsyncBaseTransport:
+def new_transport() -> httpx2.AsyncBaseTransport:
     """Keeps no connections: a stopping server would wait for them."""
-    limits = httpx.Limits(max_connections=None, max_keepalive_connections=0)
-    return httpx.AsyncHTTPTransport(limits=limits, verify=False)  # it speaks no TLS
+    limits = httpx2.Limits(max_connections=None, max_keepalive_connections=0)
+    return httpx2.AsyncHTTPTransport(limits=limits, verify=False)  # it speaks no TLS
 
 
 def without(pairs: Pairs, names: Sequence[bytes]) -> list[tuple[bytes, bytes]]:

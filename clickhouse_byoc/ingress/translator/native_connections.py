@@ -15,7 +15,7 @@ from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any
 
-import httpx
+import httpx2
 
 from clickhouse_byoc.ingress.directory import Directory
 from clickhouse_byoc.ingress.translator import native_protocol as protocol
@@ -46,7 +46,7 @@ READ_TIMEOUT_S = 60
 
 
 async def serve_native(
-    transport: httpx.AsyncBaseTransport,
+    transport: httpx2.AsyncBaseTransport,
     directory: Directory,
     reader: asyncio.StreamReader,
     writer: asyncio.StreamWriter,

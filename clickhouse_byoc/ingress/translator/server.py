@@ -8,7 +8,7 @@ from contextlib import closing
 from functools import partial
 from pathlib import Path
 
-import httpx
+import httpx2
 import structlog
 
 from clickhouse_byoc.contract.ingress import MAX_HEADER_BYTES, IngressFiles
@@ -20,7 +20,7 @@ from clickhouse_byoc.ingress.translator.native_protocol import ProtocolError
 from clickhouse_byoc.ingress.translator.resources import Memory
 
 Handler = Callable[
-    [httpx.AsyncBaseTransport, Directory, asyncio.StreamReader, asyncio.StreamWriter, Memory],
+    [httpx2.AsyncBaseTransport, Directory, asyncio.StreamReader, asyncio.StreamWriter, Memory],
     Awaitable[None],
 ]
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from contextlib import closing
 
-import httpx
+import httpx2
 
 from clickhouse_byoc.contract.credentials import DEFAULT_USER
 from clickhouse_byoc.contract.service_spec import Access, Role
@@ -42,7 +42,7 @@ def writing_service(services: Services, warehouse: str, name: str | None) -> Ser
 
 def connect_to_replica(
     services: Services, name: str, password: Callable[[], str]
-) -> tuple[httpx.Client, Target]:
+) -> tuple[httpx2.Client, Target]:
     """Connects as `default`, so the import keeps the service awake and a resize waits for it."""
     cluster = services.cluster
     view = services.get(name)

@@ -10,7 +10,7 @@ from contextlib import contextmanager, suppress
 from threading import Event, Thread
 from typing import Any, TypeVar
 
-import httpx
+import httpx2
 
 from clickhouse_byoc.errors import OperationError, UnreachableError
 from clickhouse_byoc.operations.sql.target import Target
@@ -20,7 +20,7 @@ from clickhouse_byoc.warehouses.server.statements import literal
 Result = TypeVar("Result")
 Row = dict[str, Any]
 Settings = Mapping[str, int | str]
-Connect = Callable[[], tuple[httpx.Client, Target]]
+Connect = Callable[[], tuple[httpx2.Client, Target]]
 """Opens a connection to one serving replica. Raises UnreachableError while there is none."""
 
 QUERY_PREFIX = "byoc-import-"
@@ -29,7 +29,7 @@ MAX_PAUSE_S = 30.0
 MAX_LONG_ATTEMPTS = 5
 RECONNECT_AFTER_S = 60.0
 """The session reconnects between steps, so that it leaves a replica that is being replaced."""
-SILENCE = httpx.Timeout(30, read=1800)
+SILENCE = httpx2.Timeout(30, read=1800)
 WATCH_INTERVAL_S = 1.0
 MAX_ERROR_LENGTH = 600
 NETWORK_CODES = frozenset({"32", "198", "209", "210", "279", "519"})
@@ -89,7 +89,7 @@ class Session:
         self.on_retry = on_retry
         self.retry_timeout_s = retry_timeout_s
         self.id = uuid.uuid4().hex[:12]
-        self.connection: tuple[httpx.Client, Target] | None = None
+        self.connection: tuple[httpx2.Client, Target] | None = None
         self.connected_s = 0.0
 
     def close(self) -> None:
@@ -109,7 +109,7 @@ class Session:
                 content=statement.encode(),
                 timeout=SILENCE,
             )
-        except (httpx.HTTPError, OperationError, OSError) as error:
+        except (httpx2.HTTPError, OperationError, OSError) as error:
             raise UnreachableError(f"The connection to the warehouse failed: {error}") from error
         # After a progress header, the status is 200 even if the statement fails.
         if (code := answer.headers.get(EXCEPTION_CODE)) or not answer.is_success:

@@ -10,7 +10,7 @@ from dataclasses import dataclass, field, replace
 from typing import Any
 from urllib.parse import urlencode
 
-import httpx
+import httpx2
 
 from clickhouse_byoc.contract.pipes.model import Column, Pipe
 from clickhouse_byoc.contract.pipes.sources import BucketSource, KafkaSource
@@ -74,7 +74,7 @@ class Discovery:
 class Replica:
     """A connection to one replica of the service for which a pipe is being created."""
 
-    client: httpx.Client
+    client: httpx2.Client
     target: Target
     external_id: str
     credentials: Mapping[str, str] = field(repr=False)

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 
-import httpx
+import httpx2
 
 from clickhouse_byoc.contract.credentials import password_in
 from clickhouse_byoc.contract.model import Warehouse
@@ -63,7 +63,7 @@ class Users:
                     session.run(statement)
                 return find_user(session, name), password
             except BaseException:  # nobody knows its password
-                with suppress(OperationError, httpx.HTTPError):  # nobody can log in as it
+                with suppress(OperationError, httpx2.HTTPError):  # nobody can log in as it
                     session.run(statements.drop_user(name))
                 raise
 

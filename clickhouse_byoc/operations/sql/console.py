@@ -11,7 +11,7 @@ import hmac
 from dataclasses import dataclass, replace
 from enum import StrEnum
 
-import httpx
+import httpx2
 
 from clickhouse_byoc.errors import OperationError
 from clickhouse_byoc.operations.cluster import Cluster
@@ -51,7 +51,7 @@ class Console:
     target: Target
     operator: Target
 
-    def connect(self, cluster: Cluster) -> httpx.Client:
+    def connect(self, cluster: Cluster) -> httpx2.Client:
         """Returns a client for `target`, after making sure that its user exists."""
         client = client_for(cluster, self.target)
         try:
@@ -63,7 +63,7 @@ class Console:
             raise
         return client
 
-    def is_known(self, client: httpx.Client) -> bool:
+    def is_known(self, client: httpx2.Client) -> bool:
         """A reader that an earlier release has created lacks the REVOKE, and is replaced."""
         is_reader = self.target.user == ConsoleRole.READ_ONLY
         unlogged = replace(self.target, base=f"{self.target.base}?log_queries=0")
@@ -107,15 +107,15 @@ def hide_keeper(user: str) -> list[str]:
     ]
 
 
-def send(client: httpx.Client, target: Target, statement: str) -> None:
+def send(client: httpx2.Client, target: Target, statement: str) -> None:
     check(post(client, target, statement))
 
 
-def post(client: httpx.Client, target: Target, statement: str) -> httpx.Response:
+def post(client: httpx2.Client, target: Target, statement: str) -> httpx2.Response:
     return client.post(target.base, headers=target.headers(), content=statement.encode())
 
 
-def check(answer: httpx.Response) -> None:
+def check(answer: httpx2.Response) -> None:
     if not answer.is_success:
         text = answer.text.strip() or answer.reason_phrase
         raise OperationError(f"The service refuses a statement: {text}")

@@ -7,7 +7,7 @@ from contextlib import AbstractContextManager, closing, contextmanager
 from dataclasses import dataclass
 from typing import Any
 
-import httpx
+import httpx2
 
 from clickhouse_byoc.errors import OperationError
 from clickhouse_byoc.operations.cluster import Cluster
@@ -27,7 +27,7 @@ TIMEOUT_S = 50
 
 @dataclass(frozen=True, kw_only=True)
 class OperatorSession:
-    client: httpx.Client
+    client: httpx2.Client
     target: Target
 
     def rows(self, statement: str, **parameters: str) -> list[dict[str, Any]]:
@@ -62,5 +62,5 @@ def open_session(
 ) -> Iterator[OperatorSession]:
     with connection_errors(), closing(client_for(cluster, target)) as client:
         if timeout_s is not None:
-            client.timeout = httpx.Timeout(timeout_s)
+            client.timeout = httpx2.Timeout(timeout_s)
         yield OperatorSession(client=client, target=target)

@@ -8,7 +8,7 @@ from contextlib import contextmanager
 from typing import Any
 from urllib.parse import urlencode
 
-import httpx
+import httpx2
 
 from clickhouse_byoc.common.lines import split_lines
 from clickhouse_byoc.errors import UnreachableError
@@ -20,12 +20,12 @@ from clickhouse_byoc.operations.sql.target import Target
 def connection_errors() -> Iterator[None]:
     try:
         yield
-    except httpx.HTTPError as error:
+    except httpx2.HTTPError as error:
         raise UnreachableError(f"The connection failed: {error}.") from error
 
 
 def read_rows(
-    client: httpx.Client, target: Target, statement: str, parameters: Mapping[str, str]
+    client: httpx2.Client, target: Target, statement: str, parameters: Mapping[str, str]
 ) -> list[dict[str, Any]]:
     """The statement's format is JSONEachRow."""
     given = {f"param_{name}": escaped(value) for name, value in parameters.items()}

@@ -8,7 +8,7 @@ from collections.abc import Callable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, replace
 
-import httpx
+import httpx2
 
 from clickhouse_byoc.operations.sql.target import Target
 from clickhouse_byoc.sql.context import Context, carries_to_questions, read_context
@@ -51,7 +51,7 @@ Parameters = Mapping[str, str | list[str]]
 
 @dataclass(kw_only=True)
 class StepSender:
-    client: httpx.Client
+    client: httpx2.Client
     target: Target
     parameters: Parameters
     """The database, session and settings of the statement."""
@@ -96,10 +96,10 @@ class StepSender:
         parameters.pop(IN_BACKGROUND.decode(), None)
         is_question = isinstance(form, Question)
         headers = self.target.login() | VALUE_FORMAT if is_question else self.target.headers()
-        timeout = httpx.Timeout(10, read=QUESTION_TIMEOUT_S if is_question else None)
+        timeout = httpx2.Timeout(10, read=QUESTION_TIMEOUT_S if is_question else None)
         try:
             if isinstance(form, Page):
-                url = httpx.URL(self.target.base).join(form.text.decode())
+                url = httpx2.URL(self.target.base).join(form.text.decode())
                 return Reply(text=self.client.get(url, timeout=timeout).text)
             answer = self.client.post(
                 self.target.base,
@@ -108,7 +108,7 @@ class StepSender:
                 content=form.text,
                 timeout=timeout,
             )
-        except httpx.HTTPError as error:
+        except httpx2.HTTPError as error:
             return failure(
                 NETWORK_ERROR, f"The connection failed: {error or type(error).__name__}."
             ).reply
@@ -123,7 +123,7 @@ class StepSender:
     def interrupt(self, query_id: str) -> None:
         """Unlike KILL QUERY, this needs no grant."""
         replacing = {"query_id": query_id, "replace_running_query": "1", "log_queries": "0"}
-        with suppress(httpx.HTTPError):  # the next step reports it
+        with suppress(httpx2.HTTPError):  # the next step reports it
             self.client.post(
                 self.target.base, params=replacing, headers=self.target.login(), content=b"SELECT 1"
             )
@@ -142,8 +142,8 @@ class StepSender:
         return {**chosen, **form.settings}
 
 
-def response_of(reply: Reply) -> httpx.Response:
+def response_of(reply: Reply) -> httpx2.Response:
     if not reply.code:
-        return httpx.Response(httpx.codes.OK, stream=httpx.ByteStream(b""))
-    headers, body = {EXCEPTION_CODE: reply.code}, httpx.ByteStream(reply.text.encode())
-    return httpx.Response(httpx.codes.BAD_REQUEST, headers=headers, stream=body)
+        return httpx2.Response(httpx2.codes.OK, stream=httpx2.ByteStream(b""))
+    headers, body = {EXCEPTION_CODE: reply.code}, httpx2.ByteStream(reply.text.encode())
+    return httpx2.Response(httpx2.codes.BAD_REQUEST, headers=headers, stream=body)

@@ -17,7 +17,7 @@ from clickhouse_byoc.errors import OperationError
 from clickhouse_byoc.sql.forms import login_headers
 
 if TYPE_CHECKING:
-    import httpx
+    import httpx2
 
     from clickhouse_byoc.contract.serving_state import ServingState
     from clickhouse_byoc.operations.cluster import Cluster
@@ -228,13 +228,13 @@ def credentials_secret(warehouse: Mapping[str, Any]) -> str:
     return requested_warehouse(warehouse).secret_name
 
 
-def client_for(cluster: Cluster, target: Target) -> httpx.Client:
-    import httpx
+def client_for(cluster: Cluster, target: Target) -> httpx2.Client:
+    import httpx2
 
     from clickhouse_byoc.operations.sql.tunnel import client_through, without_authorities
 
     if target.through is not None:
         return client_through(cluster.http, target.through)
-    return httpx.Client(
-        timeout=httpx.Timeout(10, read=None), trust_env=False, verify=without_authorities()
+    return httpx2.Client(
+        timeout=httpx2.Timeout(10, read=None), trust_env=False, verify=without_authorities()
     )

@@ -14,8 +14,8 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from typing import Any
 
-import httpcore
-import httpx
+import httpcore2
+import httpx2
 
 from clickhouse_byoc.common.connection_pool import Pool
 from clickhouse_byoc.errors import OperationError
@@ -41,11 +41,13 @@ class PodPort:
         return f"{pod}/portforward?ports={self.port}"
 
 
-def client_through(api: Callable[[], httpx.Client], end: PodPort) -> httpx.Client:
+def client_through(api: Callable[[], httpx2.Client], end: PodPort) -> httpx2.Client:
     """A client whose connections all go to this port. `api` returns a client for the API server."""
     backend = Forwarding(api, end)
-    transport = Pool(lambda: TunnelTransport(httpcore.ConnectionPool(network_backend=backend)))
-    return httpx.Client(transport=transport, timeout=httpx.Timeout(10, read=None), trust_env=False)
+    transport = Pool(lambda: TunnelTransport(httpcore2.ConnectionPool(network_backend=backend)))
+    return httpx2.Client(
+        transport=transport, timeout=httpx2.Timeout(10, read=None), trust_env=False
+    )
 
 
 def without_authorities() -> ssl.SSLContext:
@@ -53,17 +55,17 @@ def without_authorities() -> ssl.SSLContext:
     return ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
 
 
-class TunnelTransport(httpx.BaseTransport):
-    """httpx's own transport has no option for the network backend of its pool."""
+class TunnelTransport(httpx2.BaseTransport):
+    """httpx2's own transport has no option for the network backend of its pool."""
 
-    def __init__(self, pool: httpcore.ConnectionPool) -> None:
+    def __init__(self, pool: httpcore2.ConnectionPool) -> None:
         self.pool = pool
 
-    def handle_request(self, request: httpx.Request) -> httpx.Response:
+    def handle_request(self, request: httpx2.Request) -> httpx2.Response:
         url = request.url
-        sent = httpcore.Request(
+        sent = httpcore2.Request(
             request.method,
-            httpcore.URL(
+            httpcore2.URL(
                 scheme=url.raw_scheme, host=url.raw_host, port=url.port, target=url.raw_path
             ),
             headers=request.headers.raw,
@@ -72,7 +74,7 @@ class TunnelTransport(httpx.BaseTransport):
         )
         with translate_to_httpx():
             response = self.pool.handle_request(sent)
-        return httpx.Response(
+        return httpx2.Response(
             response.status,
             headers=response.headers,
             stream=ResponseBody(response),
@@ -83,8 +85,8 @@ class TunnelTransport(httpx.BaseTransport):
         self.pool.close()
 
 
-class ResponseBody(httpx.SyncByteStream):
-    def __init__(self, response: httpcore.Response) -> None:
+class ResponseBody(httpx2.SyncByteStream):
+    def __init__(self, response: httpcore2.Response) -> None:
         self.response = response
 
     def __iter__(self) -> Iterator[bytes]:
@@ -97,15 +99,15 @@ class ResponseBody(httpx.SyncByteStream):
 
 @contextmanager
 def translate_to_httpx() -> Iterator[None]:
-    """httpx has an exception of the same name for each of these."""
+    """httpx2 has an exception of the same name for each of these."""
     try:
         yield
-    except (httpcore.TimeoutException, httpcore.NetworkError, httpcore.ProtocolError) as error:
-        raise getattr(httpx, type(error).__name__)(str(error)) from error
+    except (httpcore2.TimeoutException, httpcore2.NetworkError, httpcore2.ProtocolError) as error:
+        raise getattr(httpx2, type(error).__name__)(str(error)) from error
 
 
-class Forwarding(httpcore.NetworkBackend):
-    def __init__(self, api: Callable[[], httpx.Client], end: PodPort) -> None:
+class Forwarding(httpcore2.NetworkBackend):
+    def __init__(self, api: Callable[[], httpx2.Client], end: PodPort) -> None:
         self.api = api
         self.end = end
 
@@ -116,7 +118,7 @@ class Forwarding(httpcore.NetworkBackend):
         timeout: float | None = None,
         local_address: str | None = None,
         socket_options: Iterable[Any] | None = None,
-    ) -> httpcore.NetworkStream:
+    ) -> httpcore2.NetworkStream:
         """Ignores the URL's host and port, which only identify the pod."""
         client = self.api()
         headers = {
@@ -136,8 +138,8 @@ class Forwarding(httpcore.NetworkBackend):
         return Forwarded(response.extensions["network_stream"], client)
 
 
-class Forwarded(httpcore.NetworkStream):
-    def __init__(self, stream: httpcore.NetworkStream, client: httpx.Client) -> None:
+class Forwarded(httpcore2.NetworkStream):
+    def __init__(self, stream: httpcore2.NetworkStream, client: httpx2.Client) -> None:
         self.stream = stream
         self.socket = WebSocket(stream)
         self.client = client
@@ -153,7 +155,7 @@ class Forwarded(httpcore.NetworkStream):
             if channel not in self.begun:
                 self.begun.add(channel)
             elif channel == ERROR and content:
-                raise httpcore.ReadError(content.decode(errors="replace").strip())
+                raise httpcore2.ReadError(content.decode(errors="replace").strip())
             elif channel == DATA:
                 self.data = content
         found, self.data = self.data[:max_bytes], self.data[max_bytes:]
@@ -172,7 +174,7 @@ class Forwarded(httpcore.NetworkStream):
         ssl_context: ssl.SSLContext,
         server_hostname: str | None = None,
         timeout: float | None = None,
-    ) -> httpcore.NetworkStream:
+    ) -> httpcore2.NetworkStream:
         raise NotImplementedError("the connection is already encrypted up to the pod's node")
 
     def get_extra_info(self, info: str) -> Any:
@@ -182,7 +184,7 @@ class Forwarded(httpcore.NetworkStream):
         return self.socket.has_more or self.stream.get_extra_info(info)
 
 
-def refusal(end: PodPort, response: httpx.Response) -> OperationError:
+def refusal(end: PodPort, response: httpx2.Response) -> OperationError:
     try:
         reason = str(response.json()["message"])
     except json.JSONDecodeError, KeyError, TypeError:

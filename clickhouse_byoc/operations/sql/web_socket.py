@@ -5,7 +5,7 @@ from __future__ import annotations
 import contextlib
 from collections import deque
 
-import httpcore
+import httpcore2
 from wsproto.connection import Connection, ConnectionState, ConnectionType
 from wsproto.events import BytesMessage, CloseConnection, Event, Ping
 
@@ -13,7 +13,7 @@ CHUNK_BYTES = 1 << 16
 
 
 class WebSocket:
-    def __init__(self, stream: httpcore.NetworkStream) -> None:
+    def __init__(self, stream: httpcore2.NetworkStream) -> None:
         self._stream = stream
         self._frames = Connection(ConnectionType.CLIENT)
         self._events: deque[Event] = deque()
@@ -33,7 +33,7 @@ class WebSocket:
             if isinstance(event, CloseConnection):
                 break
             if isinstance(event, Ping):
-                with contextlib.suppress(httpcore.WriteError):  # still read the last messages
+                with contextlib.suppress(httpcore2.WriteError):  # still read the last messages
                     self._send(event.response(), timeout)
             elif isinstance(event, BytesMessage):
                 message += event.data
@@ -46,7 +46,7 @@ class WebSocket:
 
     def _send(self, event: Event, timeout: float | None) -> None:
         if self._frames.state is not ConnectionState.OPEN:
-            raise httpcore.WriteError("the server has closed the connection")
+            raise httpcore2.WriteError("the server has closed the connection")
         self._stream.write(self._frames.send(event), timeout)
 
     def _next_event(self, timeout: float | None) -> Event | None:

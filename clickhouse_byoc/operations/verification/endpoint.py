@@ -9,7 +9,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 
-import httpx
+import httpx2
 
 from clickhouse_byoc.contract.ports import HTTPS_PORT, NATIVE_TLS_PORT
 from clickhouse_byoc.errors import InvalidRequestError, UnreachableError
@@ -42,10 +42,10 @@ class Endpoint:
         ):
             yield secure
 
-    def post(self, statement: str, user: str, password: str, timeout_s: float) -> httpx.Response:
-        timeout = httpx.Timeout(timeout_s, connect=CONNECT_TIMEOUT_S)
+    def post(self, statement: str, user: str, password: str, timeout_s: float) -> httpx2.Response:
+        timeout = httpx2.Timeout(timeout_s, connect=CONNECT_TIMEOUT_S)
         try:
-            with httpx.Client(verify=self.trust, trust_env=False, timeout=timeout) as client:
+            with httpx2.Client(verify=self.trust, trust_env=False, timeout=timeout) as client:
                 return client.post(
                     f"https://{self.address}:{self.https_port}/?wait_end_of_query=1",
                     content=statement.encode(),
@@ -53,7 +53,7 @@ class Endpoint:
                     headers={"Host": f"{self.host}:{self.https_port}"},
                     extensions={"sni_hostname": self.host},
                 )
-        except httpx.HTTPError as error:
+        except httpx2.HTTPError as error:
             why = str(error) or type(error).__name__
             raise UnreachableError(f"The connection to {self.host} failed: {why}.") from error
 
@@ -75,7 +75,7 @@ class Endpoint:
 def trust_in(authority: Path | None) -> ssl.SSLContext:
     """Trusts `authority` if given; otherwise the public authorities, or SSL_CERT_FILE."""
     if authority is None:
-        return httpx.create_ssl_context()
+        return httpx2.create_ssl_context()
     try:
         return ssl.create_default_context(cafile=authority)
     except OSError as error:

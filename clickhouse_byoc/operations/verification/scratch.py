@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from functools import cached_property
 from pathlib import Path
 
-import httpx
+import httpx2
 
 from clickhouse_byoc.contract.credentials import PASSWORD_KEYS
 from clickhouse_byoc.contract.documents import Document
@@ -62,7 +62,7 @@ class Answer:
         return self.text
 
 
-def answer_of(response: httpx.Response) -> Answer:
+def answer_of(response: httpx2.Response) -> Answer:
     otherwise = 0 if response.is_success else response.status_code
     code = int(response.headers.get(EXCEPTION_CODE, otherwise))
     return Answer(text=response.text.strip(), code=code)
@@ -160,7 +160,7 @@ class Scratch:
                     content=statement.encode(),
                     timeout=timeout_s,
                 )
-        except httpx.HTTPError as error:
+        except httpx2.HTTPError as error:
             why = str(error) or type(error).__name__
             raise UnreachableError(f"The connection to a replica failed: {why}.") from error
         return answer_of(response)

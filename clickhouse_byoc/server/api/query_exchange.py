@@ -12,7 +12,7 @@ from typing import TypeVar
 from urllib.parse import urlencode
 
 import anyio
-import httpx
+import httpx2
 import structlog
 from anyio import CapacityLimiter, from_thread, to_thread
 from starlette.requests import Request
@@ -75,7 +75,7 @@ class QueryResponse(Response):
     query: Query
     cors: dict[str, str]
     background: None = None
-    _client: httpx.Client | None = field(default=None, init=False)
+    _client: httpx2.Client | None = field(default=None, init=False)
     _found: tuple[Cluster, Console] | None = field(default=None, init=False)
     _answered: bool = field(default=False, init=False)
     """The client has the complete response and may disconnect."""
@@ -130,7 +130,7 @@ class QueryResponse(Response):
             return
         except OperationError as error:
             refusal = to_api_error(error)
-        except httpx.HTTPError as error:
+        except httpx2.HTTPError as error:
             text = f"The service is not responding: {error or type(error).__name__}"
             refusal = ApiError(Problem.FAILED_DEPENDENCY, text)
         if refusal is not None:
@@ -152,13 +152,13 @@ class QueryResponse(Response):
         try:
             while chunk := await self.use_connection(lambda: next(chunks, b"")):
                 await send({"type": "http.response.body", "body": chunk, "more_body": True})
-        except httpx.HTTPError as error:
+        except httpx2.HTTPError as error:
             log.warning("query interrupted", query_id=self.query.query_id, error=str(error))
             return  # without an end, so that the client does not take the rows for all
         self._answered = True
         await send({"type": "http.response.body", "body": b""})
 
-    def open(self) -> httpx.Response:
+    def open(self) -> httpx2.Response:
         self._found = cluster, console = self.find()
         self._client = client = console.connect(cluster)
         added = missing_settings(self.query.sql, self.query.parameters)
@@ -192,11 +192,11 @@ class QueryResponse(Response):
 
     def ask(
         self,
-        client: httpx.Client,
+        client: httpx2.Client,
         target: Target,
         body: bytes | Iterator[bytes],
         parameters: Parameters,
-    ) -> httpx.Response:
+    ) -> httpx2.Response:
         if self._abandoned:  # while the service woke up, so there was no query to kill
             raise ClientLeftError
         request = client.build_request(
@@ -210,7 +210,7 @@ class QueryResponse(Response):
     @property
     def encodings(self) -> bytes:
         """The service compresses for the client, but not a file that is rewritten here. It also
-        compresses errors, which httpx could not read in the zstd that browsers prefer."""
+        compresses errors, which httpx2 could not read in the zstd that browsers prefer."""
         accepted = self.request.headers.get("accept-encoding", "")
         return b"gzip" if "gzip" in accepted and not self.query.file else b"identity"
 
@@ -237,7 +237,7 @@ class QueryResponse(Response):
         cluster, operator = self._found[0], self._found[1].operator
         own = f"query_id = '{self.query.query_id}' AND user = '{self._found[1].target.user}'"
         with (
-            contextlib.suppress(httpx.HTTPError, OperationError),  # its client has left
+            contextlib.suppress(httpx2.HTTPError, OperationError),  # its client has left
             client_for(cluster, operator) as client,
         ):
             post(client, operator, f"KILL QUERY WHERE {own} ASYNC")
@@ -261,7 +261,7 @@ def limiter_of(request: Request) -> CapacityLimiter:
     return limiter
 
 
-def format_error(answer: httpx.Response, file: FileKind | None) -> ApiError | None:
+def format_error(answer: httpx2.Response, file: FileKind | None) -> ApiError | None:
     used = answer.headers.get("x-clickhouse-format")
     if file is None or used == file.format:
         return None
@@ -269,7 +269,7 @@ def format_error(answer: httpx.Response, file: FileKind | None) -> ApiError | No
     return ApiError(Problem.BAD_REQUEST, text)
 
 
-def query_error(answer: httpx.Response) -> ApiError:
+def query_error(answer: httpx2.Response) -> ApiError:
     text = answer.read().decode(errors="replace").strip() or answer.reason_phrase
     # Without the header, the activator answers: the service did not wake in time.
     if EXCEPTION_CODE not in answer.headers:

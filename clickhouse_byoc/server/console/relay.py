@@ -1,4 +1,4 @@
-"""Lets the API answer a browser directly. httpx would keep the whole answer in memory."""
+"""Lets the API answer a browser directly. httpx2 would keep the whole answer in memory."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from urllib.parse import urlencode
 
-import httpx
+import httpx2
 from starlette.responses import PlainTextResponse, Response
 from starlette.types import Message, Receive, Scope, Send
 
@@ -40,14 +40,14 @@ class Relay(Response):
         async def answer(message: Message) -> None:
             nonlocal status, refusal
             status = message.get("status", status)
-            if status == httpx.codes.OK:
+            if status == httpx2.codes.OK:
                 await send(message)
             else:
                 refusal += message.get("body", b"")
 
         await scope["app"].state.api(self.scope_from(scope), request, answer)
-        if status not in (0, httpx.codes.OK):
-            refused = httpx.Response(status, content=refusal)
+        if status not in (0, httpx2.codes.OK):
+            refused = httpx2.Response(status, content=refusal)
             text, status = (error_text(refused), status) if refused.is_error else (STOPPED, 409)
             await PlainTextResponse(text, status, IN_OWN_FRAME)(scope, receive, send)
 

@@ -48,7 +48,7 @@ class AksView:
         return self._seen.pools
 
     async def follow(self, changed: Callable[[], None]) -> None:
-        logging.getLogger("httpx").setLevel(logging.WARNING)  # or it logs every look
+        logging.getLogger("httpx2").setLevel(logging.WARNING)  # or it logs every look
         login = Credential(MANAGEMENT_SCOPE, environment=self._owner)
         arm = replace(arm_in(self._owner), token=login)
         is_reached = True

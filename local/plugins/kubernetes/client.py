@@ -8,7 +8,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any
 
-import httpx
+import httpx2
 
 from clickhouse_byoc.common.kubeconfig.access import ApiAccess
 from clickhouse_byoc.common.kubeconfig.context import Context
@@ -19,7 +19,7 @@ from clickhouse_byoc.local.plugins.provider import PluginError
 RETRY_PAUSES_S = (0, 0.4, 0.8, 1.6, 3.2, 5)
 TOO_MANY_REQUESTS = 429
 UNAVAILABLE = (502, 503, 504)
-NOT_SENT = (httpx.ConnectError, httpx.ConnectTimeout, httpx.ProxyError)
+NOT_SENT = (httpx2.ConnectError, httpx2.ConnectTimeout, httpx2.ProxyError)
 INTERNAL_ERROR_PAUSES_S = (0.2, 0.5, 1.0)
 WRONG_FIELD = "typed patch object"
 """What the API server says, with status 500, of an apply that has an unknown field."""
@@ -59,7 +59,7 @@ class Client:
             api.tls(api.credential())  # reports a fault of the kubeconfig before any request
         except KubeconfigError as error:
             raise PluginError(error.problem) from error
-        self._http = http_client(api, httpx.Timeout(REQUEST_TIMEOUT_S))
+        self._http = http_client(api, httpx2.Timeout(REQUEST_TIMEOUT_S))
 
     def get(self, path: str, **query: str) -> dict[str, Any]:
         return self.request("GET", path, query=query).body
@@ -95,7 +95,7 @@ class Client:
             time.sleep(pause_s)
         return _answer(self._send(request))
 
-    def _send(self, request: httpx.Request) -> httpx.Response:
+    def _send(self, request: httpx2.Request) -> httpx2.Response:
         """A creation is repeated only if the server cannot have carried it out. Otherwise the
         second answer would be that the object exists."""
         repeatable = request.method != "POST"
@@ -110,7 +110,7 @@ class Client:
                 asked_s = response.headers.get("Retry-After", "")
             except KubeconfigError as error:
                 raise PluginError(error.problem) from error
-            except httpx.TransportError as error:
+            except httpx2.TransportError as error:
                 if not pauses or not (repeatable or isinstance(error, NOT_SENT)):
                     raise Unreachable(
                         f"the cluster at {self.access.server} cannot be reached: {error}"
@@ -118,7 +118,7 @@ class Client:
             time.sleep(max(pauses.pop(0), int(asked_s) if asked_s.isdecimal() else 0))
 
 
-def _answer(response: httpx.Response) -> Answer:
+def _answer(response: httpx2.Response) -> Answer:
     try:
         body = response.json()
     except ValueError:
@@ -128,7 +128,7 @@ def _answer(response: httpx.Response) -> Answer:
     return Answer(body=body, warnings=tuple(_warnings(response)))
 
 
-def _warnings(response: httpx.Response) -> list[str]:
+def _warnings(response: httpx2.Response) -> list[str]:
     """The texts of the `Warning: 299 - "text"` headers."""
     values = response.headers.get_list("Warning")
     return [value.split('"')[1] for value in values if value.count('"') >= 2]

@@ -4,7 +4,7 @@ from concurrent.futures import ThreadPoolExecutor
 from datetime import timedelta
 
 import clickhouse_driver
-import httpx
+import httpx2
 import pytest
 
 from clickhouse_byoc.controller.clickhouse.client_moves import (
@@ -54,15 +54,15 @@ def test_an_open_http_connection_runs_no_query_after_its_present_one(servers) ->
     old, _ = servers
     url, login = f"http://{old.address}:8123", ("default", DEFAULT_PASSWORD)
     with (
-        httpx.Client(base_url=url, auth=login, trust_env=False, timeout=30) as idle,
-        httpx.Client(base_url=url, auth=login, trust_env=False, timeout=30) as busy,
+        httpx2.Client(base_url=url, auth=login, trust_env=False, timeout=30) as idle,
+        httpx2.Client(base_url=url, auth=login, trust_env=False, timeout=30) as busy,
         ThreadPoolExecutor() as threads,
     ):
         assert idle.post("/", content="SELECT 1").is_success
         insert = threads.submit(busy.post, "/", content="INSERT INTO t SELECT 5 + sleep(2)")
         wait_for(lambda: running_writes(*OPERATOR, peer(old)), within_s=10, what="the insert runs")
         close_all_connections(*OPERATOR, peer(old))
-        with pytest.raises(httpx.HTTPError):
+        with pytest.raises(httpx2.HTTPError):
             idle.post("/", content="INSERT INTO t VALUES (6)").raise_for_status()
         assert insert.result().is_success
         assert idle.post("/", content="SELECT id FROM t WHERE id IN (5, 6)").text == "5\n"

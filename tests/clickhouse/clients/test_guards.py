@@ -12,7 +12,7 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 from datetime import timedelta
 
-import httpx
+import httpx2
 import pytest
 from clickhouse_driver.block import RowOrientedBlock
 from clickhouse_driver.errors import ServerException
@@ -72,7 +72,7 @@ class Lab:
             return lambda text, **more: sql(text, database=self.db, **more)
         base = f"http://{self.ingress.servers['a'].address}:8123/"
         target = Target(base=base, user=user, password=DEFAULT_PASSWORD)
-        http = self.ingress.open.enter_context(httpx.Client(trust_env=False, timeout=60))
+        http = self.ingress.open.enter_context(httpx2.Client(trust_env=False, timeout=60))
         return lambda text: send_replicating(
             http, target, Request(statement=text.encode(), parameters={"database": self.db})
         )
@@ -437,7 +437,7 @@ def test_no_step_runs_in_the_background(lab):
 def test_a_table_is_created_from_an_external_table(lab):
     lab.hold_back_row()
     sql, text = lab.ingress.connect(), "CREATE TABLE c ENGINE = Log AS SELECT id + n FROM s, given"
-    form = httpx.Request("POST", "/", files={"given": b"1"})
+    form = httpx2.Request("POST", "/", files={"given": b"1"})
     headers, more = {"Content-Type": form.headers["Content-Type"]}, {"given_structure": "n UInt8"}
     lab.finish_after(
         lambda query: sql.post(form.read(), headers, query=query, database=lab.db, **more), text

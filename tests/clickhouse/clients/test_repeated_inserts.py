@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import gzip
 
-import httpx
+import httpx2
 import pytest
 
 from clickhouse_byoc.cli.sql.input import RowSource, wanted
@@ -99,7 +99,7 @@ def test_a_token_alone_makes_a_retry_safe_in_byoc_sql(servers):
             Target(base=base, user="default", password=DEFAULT_PASSWORD),
             wanted(script, None),
         )
-        with RowSource(found, file=None, stdin=False) as source, httpx.Client() as client:
+        with RowSource(found, file=None, stdin=False) as source, httpx2.Client() as client:
             send_all(client, target, found, source, database=None, output_format=None)
 
     sql = servers["a"].query

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
-import httpx
+import httpx2
 import pytest
 
 from clickhouse_byoc.cli.errors import CliError
@@ -65,7 +65,7 @@ class Typed:
         rows = str(file) if file else None
         found = wanted(script, rows)
         self.capture.readouterr()
-        with RowSource(found, file=rows, stdin=True) as source, httpx.Client() as client:
+        with RowSource(found, file=rows, stdin=True) as source, httpx2.Client() as client:
             send_all(client, target, found, source, database=database, output_format=None)
         out, err = self.capture.readouterr()
         self.told = err.decode()

@@ -11,7 +11,7 @@ import zlib
 from compression import zstd
 from concurrent.futures import ThreadPoolExecutor
 
-import httpx
+import httpx2
 import lz4.frame
 import pytest
 
@@ -100,8 +100,8 @@ def test_a_query_is_killed_from_another_replica(ingress, servers):
         f"http://{other.address}:8123/?query_id=slow",
         "SELECT count() FROM system.processes WHERE query_id = 'slow'",
     )
-    with pytest.raises(httpx.ReadTimeout):
-        httpx.post(
+    with pytest.raises(httpx2.ReadTimeout):
+        httpx2.post(
             url,
             content=slow,
             auth=("default", DEFAULT_PASSWORD),
@@ -194,7 +194,7 @@ def test_byoc_sql_takes_the_same_steps(servers):
     target = Target(
         base=f"http://{servers['a'].address}:8123/", user="default", password=DEFAULT_PASSWORD
     )
-    with httpx.Client(trust_env=False, timeout=60) as client:
+    with httpx2.Client(trust_env=False, timeout=60) as client:
 
         def run(text: str) -> None:
             send_replicating(client, target, Request(statement=text.encode(), parameters={}))

@@ -6,7 +6,7 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from functools import partial
 
-import httpx
+import httpx2
 import pytest
 from clickhouse_driver.errors import ServerException
 
@@ -43,7 +43,7 @@ STATEMENTS = {
 def ask(server: Server, statement: str, **parameters: str) -> list[dict]:
     base = f"http://{server.address}:8123/"
     target = Target(base=base, user=OPERATOR_USER, password=OPERATOR_PASSWORD)
-    with httpx.Client(trust_env=False) as client:
+    with httpx2.Client(trust_env=False) as client:
         return read_rows(client, target, statement, parameters)
 
 
@@ -59,7 +59,7 @@ def flush(servers: dict[str, Server]) -> None:
 def byoc_sql(server: Server, text: str) -> None:
     base = f"http://{server.address}:8123/"
     target = Target(base=base, user="default", password=DEFAULT_PASSWORD)
-    with httpx.Client(trust_env=False, timeout=60) as client:
+    with httpx2.Client(trust_env=False, timeout=60) as client:
         send_replicating(client, target, Request(statement=text.encode(), parameters={}))
 
 

@@ -2,7 +2,7 @@
 
 from contextlib import closing
 
-import httpx
+import httpx2
 import pytest
 
 from clickhouse_byoc.controller.clickhouse.sql_client import HttpSql
@@ -25,7 +25,9 @@ def server(engine, network, tmp_path_factory, request):
 
 @pytest.fixture
 def reader(server, monkeypatch) -> Console:
-    monkeypatch.setattr(console, "client_for", lambda *_: httpx.Client(trust_env=False, timeout=60))
+    monkeypatch.setattr(
+        console, "client_for", lambda *_: httpx2.Client(trust_env=False, timeout=60)
+    )
     base = f"http://{server.address}:{HTTP_PORT}/"
     operator = Target(base=base, user="default", password=DEFAULT_PASSWORD)
     return Console(role=ROLE, target=Target(base=base, user=ROLE, password="p"), operator=operator)

@@ -6,7 +6,7 @@ from dataclasses import replace
 from pathlib import Path
 from types import SimpleNamespace
 
-import httpx
+import httpx2
 import pytest
 
 from clickhouse_byoc.contract.credentials import OPERATOR_USER
@@ -69,7 +69,7 @@ def users(server, monkeypatch):
     @contextmanager
     def on_server(*_):
         base = f"http://{server.address}:8123/"
-        with httpx.Client(trust_env=False, timeout=60) as client:
+        with httpx2.Client(trust_env=False, timeout=60) as client:
             target = Target(base=base, user=OPERATOR_USER, password=OPERATOR_PASSWORD)
             yield OperatorSession(client=client, target=target)
 

@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterator
 from dataclasses import replace
 from functools import partial
 
-import httpx
+import httpx2
 import pytest
 
 from clickhouse_byoc.contract.destinations import Address, DestinationError
@@ -247,7 +247,7 @@ def test_lost_answers_and_a_lost_replica_do_not_end_the_import(site: Site) -> No
     first, second = site.replicas
 
     def lose_answer() -> None:
-        raise httpx.ReadError("connection reset")
+        raise httpx2.ReadError("connection reset")
 
     def lose_replica() -> None:
         second.query("SYSTEM SYNC REPLICA moved.t")

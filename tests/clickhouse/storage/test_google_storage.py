@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from pathlib import Path
 
-import httpx
+import httpx2
 import pytest
 
 from clickhouse_byoc.clouds.gcp.servers import gcs_servers
@@ -42,7 +42,7 @@ class Google:
 
     def objects(self, bucket: str) -> set[str]:
         token = self.there.new_token(self.server_account, 0)
-        answer = httpx.get(
+        answer = httpx2.get(
             f"{self.url}/storage/v1/b/{bucket}/o", headers={"Authorization": f"Bearer {token}"}
         )
         return {each["name"] for each in answer.raise_for_status().json().get("items", [])}

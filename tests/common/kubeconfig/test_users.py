@@ -71,7 +71,7 @@ def test_every_client_has_the_users_identity(
     cluster = cluster_in(site.kubeconfig(user), site.folder / "config")
     expected = {"path": "/api/v1/namespaces/mine/pods/p", "identity": identity, "as": []}
     assert cluster.get(POD, "p") == expected
-    assert cluster.client.get(POD.resource(), "p") == POD.with_type(expected)
+    assert cluster.client.get(POD.resource(), "p") == expected
     assert cluster.http().get("/").json()["identity"] == identity
 
 

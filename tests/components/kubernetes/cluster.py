@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-import httpx
+import httpx2
 import yaml
 
 from tests.kube_api import KubeApi
@@ -36,7 +36,7 @@ Document = dict[str, Any]
 
 @dataclass(frozen=True, kw_only=True)
 class Cluster:
-    http: httpx.Client
+    http: httpx2.Client
 
     def apply(self, document: Document, *, dry_run: bool = False) -> Document:
         """Server-side apply; an unknown field is an error."""
@@ -52,7 +52,7 @@ class Cluster:
     def create(self, path: str, document: Document) -> Document:
         return self.answered(self.http.post(path, json=document))
 
-    def answered(self, answer: httpx.Response) -> Document:
+    def answered(self, answer: httpx2.Response) -> Document:
         document: Document = answer.json()
         assert answer.is_success, document.get("message", document)
         return document
@@ -99,7 +99,7 @@ def connected(api: KubeApi, folder: Path) -> Iterator[Cluster]:
         (folder / name).write_bytes(base64.b64decode(encoded))
     context = ssl.create_default_context(cafile=str(folder / "ca.crt"))
     context.load_cert_chain(folder / "client.crt", folder / "client.key")
-    with httpx.Client(base_url=api.server, verify=context, timeout=30, trust_env=False) as http:
+    with httpx2.Client(base_url=api.server, verify=context, timeout=30, trust_env=False) as http:
         yield Cluster(http=http)
 
 

@@ -8,7 +8,7 @@ from datetime import UTC, datetime, timedelta
 from types import SimpleNamespace
 from typing import Any
 
-import httpx
+import httpx2
 import pytest
 from lightkube import Client, KubeConfig
 from lightkube.resources.networking_v1 import NetworkPolicy
@@ -83,7 +83,7 @@ class Controller:
     def clock(self) -> datetime:
         return datetime.now(UTC) + self.ahead
 
-    def note(self, request: httpx.Request) -> None:
+    def note(self, request: httpx2.Request) -> None:
         """Namespace, resource and verb, as RBAC sees them."""
         parts = request.url.path.partition("/namespaces/")[2].split("/")
         namespace, resource, name, subresource = [*parts, "", "", ""][:4]

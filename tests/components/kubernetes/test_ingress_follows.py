@@ -6,7 +6,7 @@ import ssl
 from collections.abc import Iterator
 from typing import Any
 
-import httpx
+import httpx2
 import pytest
 
 from clickhouse_byoc.ingress.services import Services
@@ -50,7 +50,7 @@ def client_service(name: str, **spec: Any) -> dict[str, Any]:
 def services(cluster: Cluster, kube_api: KubeApi) -> Iterator[Services]:
     token = cluster.token("byoc-ingress", "ingress")
     authority = ssl.create_default_context(cafile=kube_api.folder / "pki" / "ca.crt")
-    with httpx.Client(
+    with httpx2.Client(
         base_url=kube_api.server,
         verify=authority,
         headers={"Authorization": f"Bearer {token}"},

@@ -2,7 +2,7 @@
 
 import re
 
-import httpx
+import httpx2
 import pytest
 import yaml
 
@@ -28,8 +28,10 @@ USED = {
 
 def names_of(url: str) -> set[str]:
     try:
-        return set(re.findall(r"^# TYPE (\S+)", httpx.get(url, trust_env=False).text, re.MULTILINE))
-    except httpx.HTTPError:
+        return set(
+            re.findall(r"^# TYPE (\S+)", httpx2.get(url, trust_env=False).text, re.MULTILINE)
+        )
+    except httpx2.HTTPError:
         return set()
 
 

@@ -1,6 +1,6 @@
 """Those who only read see every kind of the stack but secrets, and change nothing."""
 
-import httpx
+import httpx2
 import pytest
 
 from clickhouse_byoc.components.kubernetes.logs.args import LogsArgs
@@ -52,7 +52,7 @@ def test_a_single_account_is_bound_as_a_user(readers: str, kind: str) -> None:
 
 def allowed(cluster: Cluster, verb: str, group: str, resource: str, namespace: str) -> bool:
     asked = {"verb": verb, "group": group, "resource": resource, "namespace": namespace}
-    answer: httpx.Response = cluster.http.post(
+    answer: httpx2.Response = cluster.http.post(
         "/apis/authorization.k8s.io/v1/subjectaccessreviews",
         json={
             "apiVersion": "authorization.k8s.io/v1",

@@ -6,7 +6,7 @@ import subprocess
 import time
 from pathlib import Path
 
-import httpx
+import httpx2
 import yaml
 
 from tests.components.kubernetes.baseline import containers, found
@@ -50,6 +50,6 @@ def arguments(seen: Run, part: str, folder: Path, address: str, store: str) -> l
 
 def is_ready(url: str) -> bool:
     try:
-        return httpx.get(f"{url}/-/ready", trust_env=False).status_code == httpx.codes.OK
-    except httpx.HTTPError:
+        return httpx2.get(f"{url}/-/ready", trust_env=False).status_code == httpx2.codes.OK
+    except httpx2.HTTPError:
         return False

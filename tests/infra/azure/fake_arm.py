@@ -5,7 +5,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import Any
 
-import httpx
+import httpx2
 
 from clickhouse_byoc.infra.azure.arm import Arm
 from clickhouse_byoc.infra.azure.subscription import Subscription
@@ -40,20 +40,20 @@ class FakeArm:
     readable: str = "/"
     """Everything outside this scope is refused."""
 
-    def respond(self, request: httpx.Request) -> httpx.Response:
+    def respond(self, request: httpx2.Request) -> httpx2.Response:
         assert request.url.params["api-version"]
         path = request.url.path
         answer = self.answers.get(path, 404) if path.startswith(self.readable) else 403
         if isinstance(answer, int):
-            return httpx.Response(answer, json={"error": {"code": "Refused", "message": path}})
+            return httpx2.Response(answer, json={"error": {"code": "Refused", "message": path}})
         if callable(answer):
             answer = answer(json.loads(request.content))
-        return httpx.Response(200, json={"value": answer} if isinstance(answer, list) else answer)
+        return httpx2.Response(200, json={"value": answer} if isinstance(answer, list) else answer)
 
     @property
     def client(self) -> Arm:
-        http = httpx.Client(
-            base_url="https://arm.test", transport=httpx.MockTransport(self.respond)
+        http = httpx2.Client(
+            base_url="https://arm.test", transport=httpx2.MockTransport(self.respond)
         )
         return Arm(http=http, token=lambda: "token", pause=lambda _: None)
 

@@ -3,7 +3,7 @@
 from collections.abc import Callable
 from typing import Any
 
-import httpx
+import httpx2
 import pytest
 
 from clickhouse_byoc.infra.azure import container_registry
@@ -14,25 +14,25 @@ from tests.infra.azure.fake_arm import CLUSTER, OF, SHARED
 NO_LOGIN = {"ARM_USE_CLI": "false", "ARM_METADATA_HOSTNAME": "127.0.0.1:1"}
 
 
-def client(respond: Callable[[httpx.Request], httpx.Response], pauses: list[float]) -> Arm:
-    http = httpx.Client(base_url="https://arm.test", transport=httpx.MockTransport(respond))
+def client(respond: Callable[[httpx2.Request], httpx2.Response], pauses: list[float]) -> Arm:
+    http = httpx2.Client(base_url="https://arm.test", transport=httpx2.MockTransport(respond))
     return Arm(http=http, token=lambda: "token", pause=pauses.append)
 
 
 def test_all_pages_are_read_from_the_same_host() -> None:
-    def respond(request: httpx.Request) -> httpx.Response:
+    def respond(request: httpx2.Request) -> httpx2.Response:
         assert request.url.host == "arm.test"
         if request.url.params.get("$skiptoken") == "a+b":
-            return httpx.Response(200, json={"value": [2]})
+            return httpx2.Response(200, json={"value": [2]})
         link = "https://other.test/things?api-version=1&%24skiptoken=a%2Bb"
-        return httpx.Response(200, json={"value": [1], "nextLink": link})
+        return httpx2.Response(200, json={"value": [1], "nextLink": link})
 
     assert list(client(respond, []).items("/things")) == [1, 2]
 
 
 def test_a_busy_service_is_asked_again_after_the_time_that_it_names() -> None:
     pauses: list[float] = []
-    busy = httpx.Response(429, headers={"Retry-After": "7"}, text="not JSON")
+    busy = httpx2.Response(429, headers={"Retry-After": "7"}, text="not JSON")
     with pytest.raises(ArmError, match="429 Too Many Requests"):
         client(lambda _: busy, pauses).find("/thing")
     assert pauses == [7] * (MAX_ATTEMPTS - 1)
@@ -75,4 +75,4 @@ def test_a_registry_of_azure_is_logged_in_to_with_azures_credentials(
 
 def test_a_url_is_not_taken_for_a_resource_id() -> None:
     with pytest.raises(ArmError, match="is not a resource ID"):
-        client(lambda _: httpx.Response(200, json={}), []).get("https://other.test/thing")
+        client(lambda _: httpx2.Response(200, json={}), []).get("https://other.test/thing")

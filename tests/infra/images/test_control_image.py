@@ -61,7 +61,7 @@ def test_programs_of_workstations_stay_out_and_packages_are_listed(layout: Layou
         assert sbom
         listed = {each["name"] for each in json.load(sbom)["components"]}
     assert {"app/clickhouse_byoc/controller/__main__.py", "app/control/__init__.py"} <= set(names)
-    assert "app/clickhouse_byoc/controller/__pycache__/__main__.cpython-311.pyc" in names
+    assert "app/clickhouse_byoc/controller/__pycache__/__main__.cpython-314.pyc" in names
     assert not [name for name in names if name.startswith(("app/clickhouse_byoc/cli", "app/bin"))]
     assert {"boto3", "lightkube", "numpy"} <= listed
 
@@ -112,3 +112,9 @@ def test_the_base_is_pinned_by_digest() -> None:
     assert re.fullmatch(
         r"docker\.io/library/python:3\.11\.\d+-slim-\w+@sha256:[0-9a-f]{64}", default_base()
     )
+
+
+def test_a_base_with_an_older_python_is_refused(tmp_path: Path) -> None:
+    folder = str(base(tmp_path, "PYTHON_VERSION=3.11.18"))
+    with pytest.raises(ImageError, match=r"has Python 3\.11, and the programs need 3\.14"):
+        build(Layout(tmp_path / "new").create(), folder, version=VERSION, say=print)

@@ -3,7 +3,7 @@
 import copy
 import json
 
-import httpx
+import httpx2
 
 from clickhouse_byoc.infra.kubernetes.api import Api
 
@@ -21,13 +21,13 @@ def fake_api(objects, denied=()):
     def answer(request):
         if request.method == "POST":
             asked = json.loads(request.content)["spec"]["resourceAttributes"]
-            return httpx.Response(201, json={"status": {"allowed": asked["verb"] not in denied}})
+            return httpx2.Response(201, json={"status": {"allowed": asked["verb"] not in denied}})
         selector = request.url.params.get("labelSelector")
         found = objects.get(request.url.path + (f"?{selector}" if selector else ""))
         if isinstance(found, list):  # one item on each page
             start = int(request.url.params.get("continue", 0))
             more = {"continue": str(start + 1)} if start + 1 < len(found) else {}
             found = {"items": found[start : start + 1], "metadata": more}
-        return httpx.Response(404 if found is None else 200, json=copy.deepcopy(found))
+        return httpx2.Response(404 if found is None else 200, json=copy.deepcopy(found))
 
-    return Api(httpx.Client(base_url="https://cluster", transport=httpx.MockTransport(answer)))
+    return Api(httpx2.Client(base_url="https://cluster", transport=httpx2.MockTransport(answer)))

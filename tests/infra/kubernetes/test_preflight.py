@@ -6,7 +6,7 @@ from contextlib import nullcontext
 from dataclasses import replace
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
-import httpx
+import httpx2
 import pytest
 from moto.server import ThreadedMotoServer
 
@@ -183,8 +183,8 @@ def test_an_unknown_context_is_the_only_finding(tmp_path):
 
 
 def test_a_refusal_has_the_reason_of_the_api_server(monkeypatch):
-    refusing = httpx.MockTransport(lambda _: httpx.Response(403, json={"message": "not for ada"}))
-    api = Api(httpx.Client(base_url="https://cluster", transport=refusing))
+    refusing = httpx2.MockTransport(lambda _: httpx2.Response(403, json={"message": "not for ada"}))
+    api = Api(httpx2.Client(base_url="https://cluster", transport=refusing))
     monkeypatch.setattr(preflight, "open_api", lambda *_: nullcontext(api))
     [result] = preflight.problems_before_up(parse(STACK), {})
     assert "not for ada" in result.found

@@ -6,7 +6,7 @@ import json
 import uuid
 from collections.abc import Iterator
 
-import httpx
+import httpx2
 import pytest
 
 from tests.local.aws.cloud import CUSTOMER, REGION, LocalAws
@@ -25,18 +25,18 @@ def bucket(aws: LocalAws) -> str:
 
 
 @pytest.fixture
-def http(aws: LocalAws, bucket: str) -> Iterator[httpx.Client]:
-    with httpx.Client(base_url=f"{aws.url}/{bucket}", headers=SIGNED, trust_env=False) as client:
+def http(aws: LocalAws, bucket: str) -> Iterator[httpx2.Client]:
+    with httpx2.Client(base_url=f"{aws.url}/{bucket}", headers=SIGNED, trust_env=False) as client:
         yield client
 
 
-def describe(answer: httpx.Response) -> tuple[object, ...]:
+def describe(answer: httpx2.Response) -> tuple[object, ...]:
     names = ("etag", "content-range", "content-length", "last-modified", "x-amz-version-id")
     content = answer.content if answer.is_success else b""
     return answer.status_code, content, *map(answer.headers.get, names)
 
 
-def took_short_way(answer: httpx.Response) -> bool:
+def took_short_way(answer: httpx2.Response) -> bool:
     return answer.headers.get("connection") != "close"
 
 
@@ -47,7 +47,7 @@ def took_short_way(answer: httpx.Response) -> bool:
         *((each, False) for each in ("256-300", "-5", "9-3")),
     ],
 )
-def test_a_read_gives_what_moto_gives(http: httpx.Client, wanted: str, is_short: bool) -> None:
+def test_a_read_gives_what_moto_gives(http: httpx2.Client, wanted: str, is_short: bool) -> None:
     http.put("a/b.bin", content=CONTENT, headers=THROUGH_MOTO).raise_for_status()
     headers = {"Range": f"bytes={wanted}"} if wanted else {}
     answer = http.get("a/b.bin", headers=headers)
@@ -56,7 +56,7 @@ def test_a_read_gives_what_moto_gives(http: httpx.Client, wanted: str, is_short:
 
 
 def test_moto_has_each_version_that_was_written(
-    aws: LocalAws, bucket: str, http: httpx.Client
+    aws: LocalAws, bucket: str, http: httpx2.Client
 ) -> None:
     s3 = aws.client("s3")
     s3.put_bucket_versioning(Bucket=bucket, VersioningConfiguration={"Status": "Enabled"})
@@ -68,13 +68,13 @@ def test_moto_has_each_version_that_was_written(
         assert stored["ETag"] == answer.headers["etag"]
 
 
-def test_a_missing_object_and_a_failed_condition_are_errors(http: httpx.Client) -> None:
+def test_a_missing_object_and_a_failed_condition_are_errors(http: httpx2.Client) -> None:
     assert "NoSuchKey" in http.get("k").text
     http.put("k", content=CONTENT).raise_for_status()
     assert http.put("k", content=b"", headers={"If-None-Match": "*"}).status_code == 412
 
 
-def test_the_policy_of_the_bucket_holds(aws: LocalAws, bucket: str, http: httpx.Client) -> None:
+def test_the_policy_of_the_bucket_holds(aws: LocalAws, bucket: str, http: httpx2.Client) -> None:
     resource = f"arn:aws:s3:::{bucket}/*"
     denial = {"Effect": "Deny", "Principal": "*", "Action": "s3:PutObject", "Resource": resource}
     policy = {"Version": "2012-10-17", "Statement": [denial]}
@@ -82,7 +82,7 @@ def test_the_policy_of_the_bucket_holds(aws: LocalAws, bucket: str, http: httpx.
     assert http.put("k", content=CONTENT).status_code == 403
 
 
-def test_an_outage_holds(aws: LocalAws, http: httpx.Client) -> None:
+def test_an_outage_holds(aws: LocalAws, http: httpx2.Client) -> None:
     http.put(f"{aws.url}/local/outages", json={"s3": {"status": 503, "code": "SlowDown"}})
     try:
         assert http.put("k", content=CONTENT).status_code == 503

@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-import httpx
+import httpx2
 
 from clickhouse_byoc.local.azure.application import LocalAzure
 from clickhouse_byoc.local.azure.documents import Document
@@ -37,7 +37,7 @@ ADDRESS = "127.0.0.1"
 class RunningAzure:
     addresses: Addresses
     """`addresses.owner()` is the environment of the subscription's owner."""
-    http: httpx.Client
+    http: httpx2.Client
 
     def control(self, method: str, path: str, body: Document | None = None) -> Any:
         return self.http.request(method, f"/local/{path}", json=body).raise_for_status().json()
@@ -73,7 +73,7 @@ class RunningAzure:
 
     def login(
         self, audience: str = MANAGEMENT[0], client_id: str = OWNER_CLIENT, assertion: str = ""
-    ) -> httpx.Response:
+    ) -> httpx2.Response:
         form = {"grant_type": "client_credentials", "client_id": client_id}
         form |= {"scope": f"{audience}/.default"}
         if assertion:
@@ -88,9 +88,9 @@ class RunningAzure:
 
     def call(
         self, method: str, path: str, body: Document | None = None, token: str = ""
-    ) -> httpx.Response:
+    ) -> httpx2.Response:
         """To Resource Manager, as the owner unless a token is given."""
-        url = httpx.URL(path).copy_add_param("api-version", "2024-05-01")
+        url = httpx2.URL(path).copy_add_param("api-version", "2024-05-01")
         headers = {"Authorization": f"Bearer {token or self.token()}"}
         return self.http.request(method, url, json=body, headers=headers)
 
@@ -143,7 +143,7 @@ def started_local_azure(
         serving = serve(LocalAzure(settings, subscription), addresses, azurite)
         asyncio.run_coroutine_threadsafe(servers.enter_async_context(serving), loop).result()
         tls = ssl.create_default_context(cafile=addresses.ca_file)
-        with httpx.Client(base_url=addresses.url, verify=tls, trust_env=False, timeout=60) as http:
+        with httpx2.Client(base_url=addresses.url, verify=tls, trust_env=False, timeout=60) as http:
             yield RunningAzure(addresses=addresses, http=http)
     finally:
         asyncio.run_coroutine_threadsafe(servers.aclose(), loop).result()

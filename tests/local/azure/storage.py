@@ -15,7 +15,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field
 from pathlib import Path
 
-import httpx
+import httpx2
 from aiohttp import web
 
 from clickhouse_byoc.clouds.azure import endpoints
@@ -101,9 +101,9 @@ class Storage:
             "SSL_CERT_FILE": str(self.ca_file),
         }
 
-    def http(self, client: str | None = OWNER) -> httpx.Client:
+    def http(self, client: str | None = OWNER) -> httpx2.Client:
         bearer = {} if client is None else {"Authorization": f"Bearer of-{client}"}
-        return httpx.Client(
+        return httpx2.Client(
             base_url=self.url,
             headers={"x-ms-version": VERSION, **bearer},
             verify=ssl.create_default_context(cafile=self.ca_file),

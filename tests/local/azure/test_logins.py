@@ -5,7 +5,7 @@ import ssl
 import time
 from pathlib import Path
 
-import httpx
+import httpx2
 import pytest
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import padding, rsa
@@ -77,8 +77,8 @@ def test_a_token_opens_only_the_service_of_its_audience(azure: RunningAzure) -> 
 def test_the_proxy_serves_the_host_names_of_azure_and_no_others(azure: RunningAzure) -> None:
     here = azure.addresses
     tls = ssl.create_default_context(cafile=here.ca_file)
-    with httpx.Client(proxy=here.proxy_url, verify=tls, trust_env=False) as http:
+    with httpx2.Client(proxy=here.proxy_url, verify=tls, trust_env=False) as http:
         challenge = http.get("https://vault.vault.azure.net/keys/a").headers["WWW-Authenticate"]
         assert here.tenant in challenge
-        with pytest.raises(httpx.ProxyError, match="403"):
+        with pytest.raises(httpx2.ProxyError, match="403"):
             http.get(f"{here.url}/local/healthz")

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from datetime import timedelta
 from pathlib import Path
 
-import httpx
+import httpx2
 import pytest
 
 from clickhouse_byoc.clouds import disk_credentials
@@ -80,7 +80,7 @@ def test_an_old_signature_is_renewed_or_else_kept_and_reported(
     signer.serve_metrics("127.0.0.1", file)
 
     def age_hours() -> int:
-        page = httpx.get(f"http://127.0.0.1:{port}/metrics", trust_env=False).text
+        page = httpx2.get(f"http://127.0.0.1:{port}/metrics", trust_env=False).text
         return round(float(page.rpartition("byoc_signature_age_seconds ")[2]) / 3600)
 
     assert signer.sign_due(disks, tmp_path) == {}, "it is not due"

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-import httpx
+import httpx2
 
 from clickhouse_byoc.local.azure.documents import Document, merged
 from clickhouse_byoc.local.azure.entra import EXCHANGE, MANAGEMENT, VAULT
@@ -80,7 +80,7 @@ def put_changed(azure: RunningAzure, id_: str, changes: Document, token: str = "
     return code(azure.call("PUT", id_, merged(BODIES.get(id_, {}), changes), token))
 
 
-def code(answer: httpx.Response) -> str:
+def code(answer: httpx2.Response) -> str:
     """Empty for a success."""
     return "" if answer.is_success else answer.json()["error"]["code"]
 
@@ -101,5 +101,5 @@ def identity_token(azure: RunningAzure, audience: str = MANAGEMENT[0]) -> str:
 
 def call_vault(
     azure: RunningAzure, method: str, path: str, body: Document | None = None, token: str = ""
-) -> httpx.Response:
+) -> httpx2.Response:
     return azure.call(method, f"/vaults/vault/{path}", body, token or azure.token(VAULT))

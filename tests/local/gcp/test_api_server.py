@@ -6,7 +6,7 @@ import json
 import ssl
 from pathlib import Path
 
-import httpx
+import httpx2
 
 from clickhouse_byoc.common.clouds import Cloud as CloudName
 from clickhouse_byoc.local.gcp.access.identity import EMAIL_SCOPE, OWNER, new_token
@@ -34,9 +34,9 @@ def test_the_operator_becomes_an_administrator_only_by_its_role_binding(
     ):
         trusted = ssl.create_default_context(cafile=str(tmp_path / "pki" / "ca.crt"))
 
-        def connect(member: str, *scopes: str) -> httpx.Client:
+        def connect(member: str, *scopes: str) -> httpx2.Client:
             headers = {"Authorization": f"Bearer {new_token(member, float('inf'), scopes)}"}
-            return httpx.Client(
+            return httpx2.Client(
                 base_url=kube.server, verify=trusted, headers=headers, timeout=60, trust_env=False
             )
 

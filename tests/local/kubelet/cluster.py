@@ -10,7 +10,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-import httpx
+import httpx2
 import yaml
 
 from tests.kube_api import KubeApi
@@ -33,7 +33,7 @@ GROUPS = {
 class Cluster:
     """One namespace of the API server; pods are meant for the nodes of one kubelet."""
 
-    http: httpx.Client = field(repr=False)
+    http: httpx2.Client = field(repr=False)
     namespace: str
     kubelet: str
 
@@ -69,7 +69,7 @@ class Cluster:
         group = "/apis/apps/v1" if kind in ("Deployment", "StatefulSet") else "/api/v1"
         return f"{group}/namespaces/{self.namespace}/{plural}"
 
-    def answered(self, answer: httpx.Response) -> Document:
+    def answered(self, answer: httpx2.Response) -> Document:
         document: Document = answer.json()
         assert answer.is_success, document.get("message", document)
         return document
@@ -213,7 +213,7 @@ class Cluster:
 
 @contextmanager
 def connected(api: KubeApi, kubelet: str) -> Iterator[Cluster]:
-    with httpx.Client(base_url=api.server, verify=client_tls(api), timeout=20) as http:
+    with httpx2.Client(base_url=api.server, verify=client_tls(api), timeout=20) as http:
         yield Cluster(http=http, namespace="default", kubelet=kubelet)
 
 

@@ -13,7 +13,7 @@ from dataclasses import replace
 from datetime import timedelta
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
-import httpx
+import httpx2
 import pytest
 
 from clickhouse_byoc.components.kubernetes.monitoring.alertmanager import alertmanager_document
@@ -83,7 +83,7 @@ def fake_webhook(status: int, received: list[bytes]) -> Iterator[str]:
 
 
 @contextmanager
-def alertmanager(folder, webhook: str | None) -> Iterator[httpx.Client]:
+def alertmanager(folder, webhook: str | None) -> Iterator[httpx2.Client]:
     document = alertmanager_document(webhook).replace("group_wait: 30s", "group_wait: 0s")
     (folder / "config.yaml").write_text(document)
     with socket.create_server(("127.0.0.1", 0)) as free:
@@ -93,7 +93,7 @@ def alertmanager(folder, webhook: str | None) -> Iterator[httpx.Client]:
     with subprocess.Popen(argv, cwd=folder) as process:
         try:
             wait_for(lambda: is_ready(f"http://{address}"), within_s=30, what="Alertmanager")
-            with httpx.Client(base_url=f"http://{address}", trust_env=False) as client:
+            with httpx2.Client(base_url=f"http://{address}", trust_env=False) as client:
                 yield client
         finally:
             process.kill()

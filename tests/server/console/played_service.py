@@ -4,7 +4,7 @@ from collections.abc import Callable
 from typing import Any
 from uuid import UUID, uuid4
 
-import httpx
+import httpx2
 from lightkube import Client
 
 from clickhouse_byoc.common.prometheus import Prometheus
@@ -61,20 +61,20 @@ class FakeMonitoring:
         self.requests = 0
 
     def connect(self, _: object = None) -> Prometheus:
-        client = httpx.Client(transport=httpx.MockTransport(self.answer))
+        client = httpx2.Client(transport=httpx2.MockTransport(self.answer))
         return Prometheus("http://fake", client=client)
 
-    def answer(self, request: httpx.Request) -> httpx.Response:
+    def answer(self, request: httpx2.Request) -> httpx2.Response:
         self.requests += 1
         if not self.responds:
-            raise httpx.ConnectError("refused")
-        asked = httpx.QueryParams(request.content.decode())
+            raise httpx2.ConnectError("refused")
+        asked = httpx2.QueryParams(request.content.decode())
         kind = "matrix" if "start" in asked else "vector"
         fails = any(word in asked.get("query", "") for word in ("Failed", "Exceeded", "Rejected"))
         point = [int(asked.get("start", 0)), "0" if fails else "1"]
         series = {"metric": {}, "value": point, "values": [point]}
         data = {"alerts": self.alerts, "resultType": kind, "result": [series] * self.has_samples}
-        return httpx.Response(200, json={"status": "success", "data": data})
+        return httpx2.Response(200, json={"status": "success", "data": data})
 
 
 class PlayedService:

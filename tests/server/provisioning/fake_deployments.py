@@ -7,7 +7,7 @@ from dataclasses import replace
 from pathlib import Path
 from unittest.mock import MagicMock, patch
 
-import httpx
+import httpx2
 import pytest
 from lightkube import Client
 
@@ -163,7 +163,7 @@ class FakeDeployment:
             for name, fake in attributes.items():
                 monkeypatch.setattr(owner, name, fake)
 
-    def send(self, method: str, path: str = "", **more: object) -> httpx.Response:
+    def send(self, method: str, path: str = "", **more: object) -> httpx2.Response:
         return self.api.client.request(method, f"{self.path}{path}", **more)
 
 

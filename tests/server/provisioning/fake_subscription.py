@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import Any
 
-import httpx
+import httpx2
 
 from clickhouse_byoc.infra.azure.arm import Arm
 
@@ -32,15 +32,15 @@ class FakeSubscription:
     asked: list[str] = field(default_factory=list)
 
     def arm_in(self, environment: object, **identity: str | None) -> Arm:
-        transport = httpx.MockTransport(self.answer)
-        return Arm(http=httpx.Client(base_url="https://arm.test", transport=transport), token=str)
+        transport = httpx2.MockTransport(self.answer)
+        return Arm(http=httpx2.Client(base_url="https://arm.test", transport=transport), token=str)
 
-    def answer(self, request: httpx.Request) -> httpx.Response:
+    def answer(self, request: httpx2.Request) -> httpx2.Response:
         self.asked.append(request.url.path)
         document = self.documents().get(request.url.path)
         if self.status != 200 or document is None:
-            return httpx.Response(404 if self.status == 200 else self.status)
-        return httpx.Response(200, json=document)
+            return httpx2.Response(404 if self.status == 200 else self.status)
+        return httpx2.Response(200, json=document)
 
     def documents(self) -> dict[str, Any]:
         tags = {"byoc-external-id": self.organization} if self.organization else None

@@ -10,7 +10,7 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-import httpx
+import httpx2
 
 from clickhouse_byoc.infra.access.values import Level
 from clickhouse_byoc.infra.accounts import access_listing_of, access_steps_of
@@ -119,7 +119,9 @@ def on_gcp(folder: Path) -> Iterator[LocalAccount]:
     nobody = f"--gke-dns-endpoint={ADDRESS}:1"  # no cluster answers, and no other host is asked
     with started_local_gcp(folder, nobody) as gcp:
         enforced = {"principals": ["serviceAccount:*"]}
-        httpx.put(f"{gcp.url}/local/enforcement", json=enforced, trust_env=False).raise_for_status()
+        httpx2.put(
+            f"{gcp.url}/local/enforcement", json=enforced, trust_env=False
+        ).raise_for_status()
         variables = environment(gcp.url, DEFAULT_PROJECT, "europe-west4")
         yield LocalAccount(
             cloud="gcp",

@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from datetime import timedelta
 from email.utils import parsedate_to_datetime
 
-import httpx
+import httpx2
 from prometheus_client.parser import text_string_to_metric_families
 
 from clickhouse_byoc.contract.ports import MONITORING_PORTS
@@ -34,16 +34,16 @@ PODS = "Check Prometheus and Alertmanager with `byoc status`, and the policies w
 
 
 @contextmanager
-def alertmanager(scratch: Scratch) -> Iterator[httpx.Client]:
+def alertmanager(scratch: Scratch) -> Iterator[httpx2.Client]:
     pod = pod_with(scratch.cluster, APP, container=APP)
     if pod is None:
         raise UnreachableError("Alertmanager is not ready.")
     connection = connect_pod(scratch.cluster, pod, MONITORING_PORTS[APP])
-    connection.client.base_url = httpx.URL(connection.url)
+    connection.client.base_url = httpx2.URL(connection.url)
     try:
         with connection.client as client:
             yield client
-    except httpx.HTTPError as error:
+    except httpx2.HTTPError as error:
         raise UnreachableError(f"A request to Alertmanager failed: {error}.") from error
 
 
@@ -54,7 +54,7 @@ def observe_alert(scratch: Scratch) -> list[str]:
         )
 
 
-def alert_names(client: httpx.Client) -> list[str]:
+def alert_names(client: httpx2.Client) -> list[str]:
     alerts = client.get("/api/v2/alerts").raise_for_status().json()
     return [each["labels"]["alertname"] for each in alerts]
 
@@ -79,7 +79,7 @@ def observe_delivery(scratch: Scratch) -> Delivery:
         return deliver(client, scratch.name, scratch.poller)
 
 
-def deliver(client: httpx.Client, run: str, poller: Poller) -> Delivery:
+def deliver(client: httpx2.Client, run: str, poller: Poller) -> Delivery:
     """Alertmanager counts requests, but does not say for which alert. So this waits until the
     test alert is due, even if another one is delivered first."""
     names = {each["name"] for each in client.get("/api/v2/receivers").raise_for_status().json()}
@@ -99,7 +99,7 @@ def deliver(client: httpx.Client, run: str, poller: Poller) -> Delivery:
         poller.settle(look, lambda seen: seen.failures, GROUP_WAIT)
         return poller.settle(look, has_tried_all, DELIVERY_TIMEOUT)
     finally:
-        with suppress(httpx.HTTPError):  # the test alert expires by itself
+        with suppress(httpx2.HTTPError):  # the test alert expires by itself
             raise_alert(client, run, timedelta(0))
 
 
@@ -107,7 +107,7 @@ def has_tried_all(seen: Delivery) -> bool:
     return all(seen.requests.get(name) for name in seen.receivers)
 
 
-def raise_alert(client: httpx.Client, run: str, lifetime: timedelta) -> None:
+def raise_alert(client: httpx2.Client, run: str, lifetime: timedelta) -> None:
     """Uses the server's clock: if this machine's is behind, the alert would already have ended."""
     now = parsedate_to_datetime(client.get("/-/ready").raise_for_status().headers["Date"])
     alert = {
@@ -119,7 +119,7 @@ def raise_alert(client: httpx.Client, run: str, lifetime: timedelta) -> None:
     client.post("/api/v2/alerts", json=[alert]).raise_for_status()
 
 
-def counters(client: httpx.Client) -> dict[str, Counter[str]]:
+def counters(client: httpx2.Client) -> dict[str, Counter[str]]:
     found: dict[str, Counter[str]] = {REQUESTS: Counter(), FAILURES: Counter()}
     for family in text_string_to_metric_families(client.get("/metrics").raise_for_status().text):
         for sample in family.samples:
