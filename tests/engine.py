@@ -20,7 +20,7 @@ import pulumi
 from google.protobuf import empty_pb2, json_format, struct_pb2
 from pulumi.runtime import resource as sdk
 from pulumi.runtime import rpc
-from pulumi.runtime.proto import engine_pb2, provider_pb2, resource_pb2, source_pb2
+from pulumi.runtime.proto import engine_pb2, resource_pb2, source_pb2
 from pulumi.runtime.settings import Settings, configure
 from pulumi.runtime.stack import run_in_stack
 
@@ -250,12 +250,12 @@ class MemoryMonitor:
         answer = struct_pb2.Struct()
         if request.tok == READ_STATE:
             answer.update({"outputs": {each["urn"]: each for each in self.state}})
-            return provider_pb2.InvokeResponse(**{"return": answer})
+            return resource_pb2.ResourceInvokeResponse(**{"return": answer})
         if request.tok not in self.lookups:
             raise AssertionError(f"the program looks something up: {request.tok}")
         self.looked_up.append((request.tok, plain(request.args)[0]))
         answer.update(self.lookups[request.tok])
-        return provider_pb2.InvokeResponse(**{"return": answer})
+        return resource_pb2.ResourceInvokeResponse(**{"return": answer})
 
     def ReadResource(self, request: Any) -> Any:
         raise AssertionError(f"the program reads an existing resource: {request.name}")

@@ -16,7 +16,7 @@ STATUSES = {
     **dict.fromkeys(("46", "47", "60", "81", "115"), httpx2.codes.NOT_FOUND),
     "194": httpx2.codes.UNAUTHORIZED,
     "202": httpx2.codes.SERVICE_UNAVAILABLE,
-    "290": httpx2.codes.REQUEST_ENTITY_TOO_LARGE,
+    "290": httpx2.codes.CONTENT_TOO_LARGE,
     NETWORK_ERROR: httpx2.codes.BAD_GATEWAY,
 }
 

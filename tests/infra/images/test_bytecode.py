@@ -55,7 +55,7 @@ def test_the_library_gets_bytecode_and_is_not_copied(tmp_path: Path) -> None:
     assert warnings == []
 
 
-@pytest.mark.parametrize(("python", "words"), [("3.9", "only Python 3.9"), (PYTHON, LIBRARY)])
+@pytest.mark.parametrize(("python", "words"), [("3.99", "only Python 3.99"), (PYTHON, LIBRARY)])
 def test_what_cannot_be_compiled_is_reported(python: str, words: str, tmp_path: Path) -> None:
     [warning] = built(tmp_path, python)[1]
     assert words in warning
