@@ -237,7 +237,8 @@ class Monitor(MemoryMonitor):
     def Invoke(self, request: Any) -> Any:  # noqa: N802
         if request.tok == READ_STATE:  # the engine's own function
             return super().Invoke(request)
-        return self.engine.ask("Invoke", request, request.tok)
+        answer = self.engine.ask("Invoke", request, request.tok)
+        return resource_pb2.ResourceInvokeResponse.FromString(answer.SerializeToString())
 
 
 def values(held: Held) -> dict[str, Any]:
