@@ -1,5 +1,7 @@
 """`byoc config`: the configuration's schema, reference and check. Needs no cloud and no stack."""
 
+from __future__ import annotations
+
 import json
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated

@@ -1,5 +1,7 @@
 """`byoc preflight`: check the account before the first deployment."""
 
+from __future__ import annotations
+
 import json
 import os
 from collections import Counter

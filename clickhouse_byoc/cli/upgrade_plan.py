@@ -1,5 +1,7 @@
 """`byoc upgrade-plan`: the steps of a Kubernetes upgrade."""
 
+from __future__ import annotations
+
 import dataclasses
 import json
 import os

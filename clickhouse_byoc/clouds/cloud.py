@@ -4,6 +4,8 @@ Its methods import what they need when they are called, so that no program loads
 cloud, or more of its own than it uses.
 """
 
+from __future__ import annotations
+
 from collections.abc import Callable
 from datetime import datetime
 from typing import TYPE_CHECKING, Protocol, cast

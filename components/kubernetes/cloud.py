@@ -1,6 +1,8 @@
 """Values that the Kubernetes components need from the cloud. The cloud's own folder in
 `components` creates them."""
 
+from __future__ import annotations
+
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
@@ -10,9 +12,8 @@ from clickhouse_byoc.contract.hosting import Hosting, Placement
 from clickhouse_byoc.contract.server_cloud import StorageType
 from clickhouse_byoc.contract.volume import IOPS_BY_THROUGHPUT
 
-if (
-    TYPE_CHECKING
-):  # loading the Pulumi SDK takes a second, and reading the configuration does not need it
+# Loading the Pulumi SDK takes a second, and reading the configuration does not need it.
+if TYPE_CHECKING:
     import pulumi
 
 PULL_SECRET = "kubernetes.io/dockerconfigjson"  # noqa: S105 - the type of a Secret

@@ -1,5 +1,7 @@
 """Properties of the deployment that all layers in the cluster use."""
 
+from __future__ import annotations
+
 import ipaddress
 from collections.abc import Mapping
 from dataclasses import dataclass, field

@@ -1,5 +1,7 @@
 """Alerts by e-mail."""
 
+from __future__ import annotations
+
 from collections.abc import Iterator
 from typing import TYPE_CHECKING, Annotated
 

@@ -1,5 +1,7 @@
 """Networks and ports that servers and pipes may connect to."""
 
+from __future__ import annotations
+
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from ipaddress import IPv4Network

@@ -1,5 +1,7 @@
 """Collection of logs inside the deployment."""
 
+from __future__ import annotations
+
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 

@@ -1,5 +1,7 @@
 """Metrics, alerts and telemetry."""
 
+from __future__ import annotations
+
 from collections.abc import Iterator
 from typing import TYPE_CHECKING, Annotated
 

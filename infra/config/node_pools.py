@@ -1,5 +1,7 @@
 """What node pools have in common in every cloud: purposes, names, labels and taints."""
 
+from __future__ import annotations
+
 from collections.abc import Callable, Iterator, Sequence
 from enum import StrEnum
 from typing import TYPE_CHECKING, Annotated

@@ -1,5 +1,7 @@
 """Checks of pipes that involve several keys, for the stack file and for the library's `Pipe`."""
 
+from __future__ import annotations
+
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 

@@ -1,5 +1,7 @@
 """CI pipelines that plan and apply the deployment, and the location of its state."""
 
+from __future__ import annotations
+
 from collections.abc import Iterator
 from itertools import permutations
 from typing import TYPE_CHECKING, Annotated

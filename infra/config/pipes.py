@@ -1,5 +1,7 @@
 """Pipes of a service. Their keys are derived from the schema of the object."""
 
+from __future__ import annotations
+
 from enum import StrEnum
 from typing import TYPE_CHECKING, Annotated, Any
 

@@ -1,5 +1,7 @@
 """Cluster workloads other than ClickHouse, and the endpoints of services."""
 
+from __future__ import annotations
+
 import difflib
 import re
 from collections.abc import Iterator

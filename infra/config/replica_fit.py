@@ -1,5 +1,7 @@
 """Whether the replicas of a stack file fit on its nodes."""
 
+from __future__ import annotations
+
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 

@@ -1,5 +1,7 @@
 """Configuration of a stack on AWS: all keys of the byoc: namespace."""
 
+from __future__ import annotations
+
 from collections.abc import Iterator
 from enum import StrEnum
 from typing import TYPE_CHECKING, Annotated

@@ -1,5 +1,7 @@
 """Support access through Tailscale: outbound connections only, off by default."""
 
+from __future__ import annotations
+
 import re
 from collections.abc import Iterator
 from enum import StrEnum

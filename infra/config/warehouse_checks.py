@@ -1,5 +1,7 @@
 """Checks of warehouses and services that involve several keys."""
 
+from __future__ import annotations
+
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 

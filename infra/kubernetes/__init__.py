@@ -1,5 +1,7 @@
 """Deploys into a Kubernetes cluster that exists already."""
 
+from __future__ import annotations
+
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:  # makes mypy compare the module with the interface

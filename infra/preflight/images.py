@@ -1,5 +1,7 @@
 """Checks whether the nodes can pull every image of the deployment for their processors."""
 
+from __future__ import annotations
+
 from collections.abc import Collection, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path

@@ -497,3 +497,10 @@ def test_a_dry_run_prints_the_price_and_changes_nothing(play: Play, byoc: Byoc) 
     unknown = byoc("service", "create", "reports", "--warehouse", "mian", "--dry-run")
     assert "There is no warehouse 'mian'" in unknown.err
     assert [row[0] for row in rows(byoc("service", "list").ok().out)] == ["primary"]
+
+
+def test_a_service_is_shown_with_its_allow_list(play: Play, byoc: Byoc) -> None:
+    play.make(SERVICE, "listed", {**PRIMARY, "allowlist": [{"cidr": "10.1.0.0/16"}]})
+    assert "10.1.0.0/16" in byoc("service", "show", "listed").ok().out
+    shown = json.loads(byoc("service", "show", "listed", "--json").ok().out)
+    assert shown["allowedCidrs"] == ["10.1.0.0/16"]

@@ -8,6 +8,7 @@ from datetime import UTC, datetime
 from typing import Any
 
 import httpx2
+import msgspec
 from lightkube import Client
 from lightkube.core.exceptions import ApiError
 from lightkube.models.core_v1 import NodeCondition, NodeStatus, ObjectReference
@@ -74,7 +75,7 @@ class PodFaker:
         binding = Pod.Binding(
             metadata=ObjectMeta(name=name, namespace=self.namespace), target=target
         )
-        with contextlib.suppress(TypeError):
+        with contextlib.suppress(msgspec.ValidationError):
             self.client.create(binding, name)
 
     def report(self, name: str, status: dict[str, Any]) -> None:

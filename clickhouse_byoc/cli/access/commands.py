@@ -1,5 +1,7 @@
 """`byoc access`: the operator's permissions in an account, and requests for access to a cluster."""
 
+from __future__ import annotations
+
 import json
 import os
 from pathlib import Path

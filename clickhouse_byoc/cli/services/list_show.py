@@ -80,6 +80,7 @@ def print_service(view: ServiceView) -> None:
         "version": view.version,
         **({"own merges": "on"} if view.own_merges else {}),
         "routing": f"{view.routing}: {ROUTING_MEANINGS[view.routing]}",
+        **({"allow-list": ", ".join(view.allowed_cidrs)} if view.allowed_cidrs else {}),
         "endpoints": "\n".join(map(str, view.endpoints)) or UNKNOWN,
         **({"which to use": ADDRESS_ADVICE} if has_ingress else {}),
         "age": age(view.created_at),

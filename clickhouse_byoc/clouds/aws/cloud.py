@@ -1,5 +1,7 @@
 """AWS for the programs in the cluster."""
 
+from __future__ import annotations
+
 import functools
 import os
 import threading

@@ -1,5 +1,7 @@
 """Google Cloud for the programs in the cluster."""
 
+from __future__ import annotations
+
 import functools
 from collections.abc import Callable
 from datetime import datetime

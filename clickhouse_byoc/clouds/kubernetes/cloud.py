@@ -1,5 +1,7 @@
 """An existing cluster for the programs in it. They use the clients for S3."""
 
+from __future__ import annotations
+
 from collections.abc import Callable, Mapping
 from datetime import datetime
 from functools import lru_cache

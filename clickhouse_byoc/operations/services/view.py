@@ -48,6 +48,7 @@ class ServiceView:
     """This differs from `routing` until the clients have moved."""
     clients_moving: bool = False
     own_merges: bool = False
+    allowed_cidrs: tuple[str, ...] = ()
     endpoints: tuple[EndpointStatus, ...] = ()
     operation: OperationStatus | None = None
     replicas: tuple[ReplicaStatus, ...] = ()
@@ -97,6 +98,7 @@ def service_view(document: ReadOnlyDocument) -> ServiceView:
         routing_in_effect=status.placement.routing if status.placement else Routing.SPREAD,
         clients_moving=bool(status.placement and status.placement.move),
         own_merges=service.own_merges,
+        allowed_cidrs=service.allowed_cidrs,
         endpoints=status.endpoints,
         operation=status.op,
         replicas=status.replicas,

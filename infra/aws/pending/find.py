@@ -1,5 +1,7 @@
 """Looks for resources whose creation was interrupted, with the credentials of their provider."""
 
+from __future__ import annotations
+
 import json
 from collections.abc import Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING, Any

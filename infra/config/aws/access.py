@@ -1,5 +1,7 @@
 """Access to the customer's account, and which stack creates the roles."""
 
+from __future__ import annotations
+
 from collections.abc import Iterator
 from enum import StrEnum
 from typing import TYPE_CHECKING, Annotated

@@ -1,5 +1,7 @@
 """EKS add-on versions that a stack overrides."""
 
+from __future__ import annotations
+
 import difflib
 import re
 from collections.abc import Iterator

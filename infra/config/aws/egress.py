@@ -1,5 +1,7 @@
 """Egress from the VPC, and what each option requires."""
 
+from __future__ import annotations
+
 from collections.abc import Iterator
 from enum import StrEnum
 from typing import TYPE_CHECKING, Annotated

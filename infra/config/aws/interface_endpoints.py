@@ -1,5 +1,7 @@
 """AWS services with a private address inside the VPC, and what needs them."""
 
+from __future__ import annotations
+
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from enum import StrEnum

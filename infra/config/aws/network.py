@@ -1,5 +1,7 @@
 """The deployment's VPC."""
 
+from __future__ import annotations
+
 from collections.abc import Iterator
 from enum import StrEnum
 from ipaddress import IPv4Network

@@ -1,5 +1,7 @@
 """Checks that replicas fit on the nodes; one that is too large would never start."""
 
+from __future__ import annotations
+
 import re
 from collections.abc import Iterator
 from typing import TYPE_CHECKING, NamedTuple

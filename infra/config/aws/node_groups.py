@@ -1,5 +1,7 @@
 """Limits of the EKS node groups that the pools become."""
 
+from __future__ import annotations
+
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 

@@ -1,5 +1,7 @@
 """The node image that a stack file names."""
 
+from __future__ import annotations
+
 from collections.abc import Iterator
 from typing import TYPE_CHECKING, Annotated
 

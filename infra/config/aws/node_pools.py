@@ -1,5 +1,7 @@
 """Node pools: instance types, sizes, labels and taints."""
 
+from __future__ import annotations
+
 import re
 from collections.abc import Iterator
 from enum import StrEnum

@@ -1,5 +1,7 @@
 """Deployment into an existing VPC of the customer."""
 
+from __future__ import annotations
+
 from collections.abc import Iterator
 from typing import TYPE_CHECKING, Annotated
 

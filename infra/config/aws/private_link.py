@@ -1,5 +1,7 @@
 """AWS PrivateLink: offers the private load balancer to VPCs that are not peered."""
 
+from __future__ import annotations
+
 from collections.abc import Iterator
 from typing import TYPE_CHECKING, Annotated
 

@@ -1,5 +1,7 @@
 """Buckets."""
 
+from __future__ import annotations
+
 from collections.abc import Iterator
 from enum import StrEnum
 from typing import TYPE_CHECKING

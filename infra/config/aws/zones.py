@@ -1,5 +1,7 @@
 """Availability zones of a deployment, by name or by ID."""
 
+from __future__ import annotations
+
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 

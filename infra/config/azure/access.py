@@ -1,5 +1,7 @@
 """Access to the customer's subscription."""
 
+from __future__ import annotations
+
 from collections.abc import Iterator
 from enum import StrEnum
 from typing import TYPE_CHECKING, Annotated

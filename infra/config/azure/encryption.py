@@ -1,5 +1,7 @@
 """Key Vault keys, created by the deployment or owned by the customer."""
 
+from __future__ import annotations
+
 from collections.abc import Iterator
 from enum import StrEnum
 from typing import TYPE_CHECKING

@@ -1,5 +1,7 @@
 """How clients reach the services of a deployment on Azure."""
 
+from __future__ import annotations
+
 from collections.abc import Iterator
 from typing import TYPE_CHECKING, Annotated
 

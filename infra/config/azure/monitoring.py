@@ -1,5 +1,7 @@
 """Destinations of state and usage data on Azure."""
 
+from __future__ import annotations
+
 import re
 from collections.abc import Iterator
 from typing import TYPE_CHECKING, Annotated

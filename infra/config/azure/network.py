@@ -1,5 +1,7 @@
 """The deployment's virtual network, or subnets of an existing one, and its peerings."""
 
+from __future__ import annotations
+
 from collections.abc import Iterator
 from enum import StrEnum
 from ipaddress import IPv4Network

@@ -1,5 +1,7 @@
 """Node pools on Azure, and the agent pools of AKS that they consist of."""
 
+from __future__ import annotations
+
 import difflib
 from collections.abc import Iterator
 from typing import TYPE_CHECKING, Annotated, NamedTuple

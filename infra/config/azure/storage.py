@@ -1,5 +1,7 @@
 """Storage accounts on Azure, and how long blobs are kept."""
 
+from __future__ import annotations
+
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 

@@ -1,5 +1,7 @@
 """Access to the customer's project, and which stack creates the service accounts."""
 
+from __future__ import annotations
+
 from collections.abc import Iterator
 from enum import StrEnum
 from typing import TYPE_CHECKING, Annotated

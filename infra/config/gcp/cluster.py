@@ -1,5 +1,7 @@
 """The GKE cluster: its version, when it is maintained, and its nodes."""
 
+from __future__ import annotations
+
 import re
 from collections.abc import Iterator
 from datetime import date

@@ -1,5 +1,7 @@
 """Cloud KMS keys, created by the deployment or owned by the customer."""
 
+from __future__ import annotations
+
 from collections.abc import Iterator
 from typing import TYPE_CHECKING, Annotated
 

@@ -1,5 +1,7 @@
 """The deployment's network: ranges for nodes, pods and Services, or an existing network."""
 
+from __future__ import annotations
+
 from collections.abc import Iterator
 from enum import StrEnum
 from ipaddress import IPv4Network

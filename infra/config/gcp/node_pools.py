@@ -1,5 +1,7 @@
 """Node pools on Google Cloud: machine types, sizes and how upgrades replace nodes."""
 
+from __future__ import annotations
+
 from collections.abc import Iterator
 from typing import TYPE_CHECKING, Annotated
 

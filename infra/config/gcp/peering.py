@@ -1,5 +1,7 @@
 """Peerings of the deployment's network."""
 
+from __future__ import annotations
+
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 

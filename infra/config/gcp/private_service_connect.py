@@ -1,5 +1,7 @@
 """Private Service Connect: offers the private load balancer to networks that are not peered."""
 
+from __future__ import annotations
+
 from collections.abc import Iterator
 from ipaddress import IPv4Network
 from typing import TYPE_CHECKING, Annotated

@@ -1,5 +1,7 @@
 """Buckets on Google Cloud, and how long objects are kept."""
 
+from __future__ import annotations
+
 from collections.abc import Iterator
 from typing import TYPE_CHECKING, Annotated
 

@@ -1,5 +1,7 @@
 """How clients reach the services in a cluster that exists already."""
 
+from __future__ import annotations
+
 from collections.abc import Iterator
 from enum import StrEnum
 from typing import TYPE_CHECKING, Annotated

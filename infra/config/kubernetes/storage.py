@@ -1,5 +1,7 @@
 """Buckets that exist already, on S3 or a compatible store."""
 
+from __future__ import annotations
+
 import re
 from collections.abc import Iterator
 from typing import TYPE_CHECKING, Annotated
