@@ -218,8 +218,9 @@ def test_a_connection_that_the_pod_closed_between_two_statements_is_made_anew() 
         with client:
             send(client, target, Request(statement=b"SELECT idle", parameters={}))
             transport: Any = client._transport
-            [kept] = (each.pool.connections for each in transport._idle)
-            ended = lambda: all(each.has_expired() for each in kept)  # noqa: E731
+            [[kept]] = (each.pool.connections for each in transport._idle)
+            stream = kept._connection._network_stream
+            ended = lambda: stream.get_extra_info("is_readable")  # noqa: E731
             wait_for(ended, within_s=10, what="the connection is closed")
             send(client, target, Request(statement=b"SELECT 2", parameters={}))
     assert fake.statements == ["SELECT idle", "SELECT 2"]

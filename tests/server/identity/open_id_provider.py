@@ -9,7 +9,7 @@ import time
 from functools import cache
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from types import TracebackType
-from urllib.parse import parse_qs, urlencode, urlsplit
+from urllib.parse import parse_qs, unquote_plus, urlencode, urlsplit
 
 from joserfc import jwt
 from joserfc.jwk import RSAKey
@@ -81,16 +81,14 @@ class OpenIdProvider:
         return f"{request['redirect_uri']}?{urlencode(answer)}"
 
     def token(self, form: dict[str, str], authorization: str) -> dict[str, object] | None:
-        expected = base64.b64encode(
-            f"{CLIENT_ID}:{CLIENT_SECRET.replace(' ', '+')}".encode()
-        ).decode()
-        plain = base64.b64encode(f"{CLIENT_ID}:{CLIENT_SECRET}".encode()).decode()
+        """Decodes the client's credentials as RFC 6749, section 2.3.1 says."""
+        login = base64.b64decode(authorization.removeprefix("Basic ")).decode().split(":")
         request = self.requests.pop(form.get("code", ""), None)
         challenge = base64.urlsafe_b64encode(
             hashlib.sha256(form.get("code_verifier", "").encode()).digest()
         )
         if (
-            authorization not in (f"Basic {expected}", f"Basic {plain}")
+            list(map(unquote_plus, login)) != [CLIENT_ID, CLIENT_SECRET]
             or request is None
             or request["code_challenge"] != challenge.decode().rstrip("=")
             or request["redirect_uri"] != form.get("redirect_uri")
