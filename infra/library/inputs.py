@@ -209,6 +209,7 @@ class ServiceTlsArgsDict(TypedDict, total=False):
 
 class PipeArgsDict(PipeSettings):
     name: str
+    """Name of the pipe, unique in the deployment."""
 
 
 class ServiceSettings(TypedDict, total=False):

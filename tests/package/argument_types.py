@@ -125,7 +125,8 @@ def class_name(model: type[Section]) -> str:
 
 def classes(model: type[Section], inputs: set[tuple[type[Section], str]]) -> Iterator[str]:
     if model is PipeConfig:
-        yield f"class {class_name(model)}(PipeSettings):\n    name: str"
+        about = docstring(model.model_fields["name"].description or "")
+        yield f"class {class_name(model)}(PipeSettings):\n    name: str{about}"
         return
     is_root, lines = class_name(model) == "DeploymentArgs", {}
     for name, field in model.model_fields.items():

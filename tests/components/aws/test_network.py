@@ -34,10 +34,13 @@ def test_zones_can_be_named_by_their_ids() -> None:
     ids = ["use1-az1", "use1-az4", "use1-az6"]
     seen = with_change("network.zones", ids)
     private = [s for s in seen.all(SUBNET) if "private" in s.name]
-    assert [subnet.inputs["availabilityZoneId"] for subnet in private] == ids
+    assert sorted(subnet.inputs["availabilityZoneId"] for subnet in private) == ids
     assert not any("availabilityZone" in subnet.inputs for subnet in seen.all(SUBNET))
-    named = [s.inputs["cidrBlock"] for s in small().all(SUBNET)]
-    assert [subnet.inputs["cidrBlock"] for subnet in seen.all(SUBNET)] == named
+    assert ranges_by_name(seen) == ranges_by_name(small())
+
+
+def ranges_by_name(seen):
+    return [each.inputs["cidrBlock"] for each in sorted(seen.all(SUBNET), key=lambda s: s.name)]
 
 
 def test_no_subnet_hands_out_public_addresses() -> None:

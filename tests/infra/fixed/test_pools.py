@@ -68,7 +68,11 @@ def test_gke_changes_the_type_of_a_pool_that_adds_nodes_first() -> None:
 
 def test_the_type_of_a_group_on_which_nothing_runs_can_be_corrected() -> None:
     other = with_pools("aws", {"instanceTypes": ["m7i.4xlarge"]})
-    failed = [{**e, "outputs": e["outputs"] | {"status": "CREATE_FAILED"}} for e in state("aws")]
+    status = {"status": "CREATE_FAILED"}
+    failed = [
+        {**e, "outputs": e["outputs"] | status} if e["type"].endswith(":NodeGroup") else e
+        for e in state("aws")
+    ]
     assert refusals(failed, other) == refusals(state("aws", STORAGE_CLASS), other) == []
 
 

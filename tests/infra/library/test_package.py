@@ -42,6 +42,7 @@ print([key for key in before if before[key] != after[key]])
 print([name for name in sys.modules if name.endswith("preview_speed")])
 """
 UNIT_TEST = f"""
+import asyncio
 import pulumi
 
 class Mocks(pulumi.runtime.Mocks):
@@ -53,6 +54,7 @@ class Mocks(pulumi.runtime.Mocks):
     def call(self, args):
         return {{}}
 
+asyncio.set_event_loop(asyncio.new_event_loop())
 pulumi.runtime.set_mocks(Mocks(), preview=False)
 from clickhouse_byoc.aws import Deployment
 
