@@ -484,7 +484,7 @@ class DeploymentArgs(TypedDict, total=False):
     """Keys of tags that other tools set, which are neither drift nor removed. On AWS, a * at the
     end matches any ending."""
     warehouses: Sequence[WarehouseArgsDict]
-    """Warehouses to create with the deployment. Change them later with `byoc`, not here."""
+    """Warehouses of the deployment. An update applies the keys that you change."""
     allow_deletion: Sequence[str]
     """Buckets, volumes, warehouses, services and pipes that a change of this file may delete with
     their data. `byoc preview` prints the entries that a change needs."""

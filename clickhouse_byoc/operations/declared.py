@@ -48,6 +48,10 @@ def subject_of(document: ReadOnlyDocument) -> str:
     return f"{document['kind'].lower()} {document['metadata']['name']}"
 
 
+def identify(document: ReadOnlyDocument) -> tuple[str, str]:
+    return document["kind"], document["metadata"]["name"]
+
+
 def read_objects(cluster: Cluster, namespace: str, warehouse: str | None = None) -> list[Document]:
     """Returns the warehouses, the services and the pipes: all, or those of one warehouse."""
     services, pipes = cluster.list(SERVICE, namespace), cluster.list(PIPE, namespace)

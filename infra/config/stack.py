@@ -108,8 +108,7 @@ class AwsStackConfig(Section):
     )
     warehouses: tuple[WarehouseConfig, ...] = Field(
         (),
-        description="Warehouses to create with the deployment. Change them later with `byoc`,"
-        " not here",
+        description="Warehouses of the deployment. An update applies the keys that you change",
     )
     allow_deletion: tuple[deletions.Deletion, ...] = Field((), description=deletions.DESCRIPTION)
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 from collections import Counter
 from collections.abc import Sequence
+from dataclasses import replace
 from datetime import UTC, datetime
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated
@@ -87,8 +88,8 @@ def apply(
 ) -> None:
     """Apply exactly the approved plan, or fail without changing anything.
 
-    Fails with exit code 1 if the files do not match the digest, or if the base commit, the sources
-    or the recorded state have changed since the preview.
+    Fails with exit code 1 if the files do not match the digest, or if the base commit, the sources,
+    the recorded state or a live value that the plan overwrites have changed since the preview.
     """
     from clickhouse_byoc.cli.ci.planning import facts_of
     from clickhouse_byoc.cli.ci.reports.record import append, headline, message
@@ -101,6 +102,7 @@ def apply(
     from clickhouse_byoc.operations.deployments.runs import Options
     from clickhouse_byoc.operations.plans import saved_plan
     from clickhouse_byoc.operations.plans.actor import actor
+    from clickhouse_byoc.operations.plans.declared_steps import read_live
     from clickhouse_byoc.operations.plans.source import read_source, resolve_revision
 
     approved = saved_plan.load(plan)
@@ -109,7 +111,8 @@ def apply(
     deployment = open_checked_stack(stack or approved.facts.stack)
     source = read_source(deployment.project, plan)
     start = resolve_revision(deployment.project, base) if base else approved.facts.base
-    here = facts_of(deployment, source, start)
+    live = read_live(deployment, approved.facts.live)
+    here = replace(facts_of(deployment, source, start), live=live)
     saved_plan.check_fresh(approved.facts, here)
     repair_records(deployment)
     who = actor(os.environ, by)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -78,12 +78,12 @@ def preview(
     settings = read_settings(deployment.project)
     of_policies = policy_dangers(deployment.project, base, policy_packs, settings)
     file = out / PLAN
-    file.unlink(missing_ok=True)
     facts = facts_of(deployment, source, base)
     deployment.set_variable(LIST_UNKNOWN, "true")
     options = Options(policy_packs=policy_packs, plan=file)
     outcome = attempt(PREVIEW, deployment, options, Terminal(), seen.take)
-    steps, prices = complete_steps(deployment, tuple(seen.steps.values()))
+    completed = complete_steps(deployment, tuple(seen.steps.values()))
+    steps, facts = completed.steps, replace(facts, live=completed.live)
     permissions = tuple(permission_changes(steps))
     results = tuple(sorted(seen.policies, key=lambda result: result.order))
     failed = [] if outcome.ok else failures(outcome)
@@ -95,7 +95,7 @@ def preview(
         saved=make_saved_plan(facts, file if outcome.ok and file.exists() else None),
         steps=steps,
         permissions=permissions,
-        dangers=(*of_policies, *dangers(steps, permissions), *prices),
+        dangers=(*of_policies, *dangers(steps, permissions), *completed.dangers),
         policies=results,
         rules=tuple(known_rules(rule_rows(settings), results)) if policy_packs else (),
         failures=tuple(map(published_failure, filter(is_error, failed))),

@@ -16,6 +16,8 @@ from clickhouse_byoc.cli.stack import StackOption
 if TYPE_CHECKING:
     from clickhouse_byoc.operations.plans.review import Review
 
+SUMMARY, SARIF, JUNIT = "summary.md", "results.sarif", "results.xml"
+
 BaseOption = Annotated[
     str | None,
     typer.Option(
@@ -51,6 +53,7 @@ def preview(
     from clickhouse_byoc.operations.plans.source import read_source, resolve_revision
 
     folder = results_folder(out)
+    remove_results(folder)
     deployment = open_checked_stack(stack, Acting.READ)
     source = read_source(deployment.project, folder)
     start = resolve_revision(deployment.project, base) if base else source.commit
@@ -58,6 +61,14 @@ def preview(
     review, _ = planning.preview(deployment, source, start, folder, packs)
     write_review(review, folder)
     conclude_preview(review, folder)
+
+
+def remove_results(folder: Path) -> None:
+    """Removes those of an earlier preview, which would pass for the results of a refused one."""
+    from clickhouse_byoc.operations.plans.saved_plan import PLAN, PREVIEW
+
+    for name in (SUMMARY, PLAN, PREVIEW, SARIF, JUNIT):
+        (folder / name).unlink(missing_ok=True)
 
 
 def write_review(review: Review, folder: Path) -> None:
@@ -71,10 +82,10 @@ def write_review(review: Review, folder: Path) -> None:
     name = review.saved.facts.stack
     found = sarif(review.rules, review.policies, stack_file=f"Pulumi.{name}.yaml")
     cases = junit(review.rules, review.policies, stack=name, failures=review.failures)
-    write(folder / "summary.md", summary(review))
+    write(folder / SUMMARY, summary(review))
     write_json(folder / PREVIEW, document(review))
-    write_json(folder / "results.sarif", found)
-    write(folder / "results.xml", cases)
+    write_json(folder / SARIF, found)
+    write(folder / JUNIT, cases)
 
 
 def conclude_preview(review: Review, folder: Path) -> None:
@@ -88,6 +99,6 @@ def conclude_preview(review: Review, folder: Path) -> None:
         print_line(f"  {'policy':<12} {result.rule}: {result.message}")
     if review.ok:
         print_line(f"digest {review.saved.digest}")
-    say(f"Summary for the reviewer: {folder / 'summary.md'}")
+    say(f"Summary for the reviewer: {folder / SUMMARY}")
     if not review.ok:
         raise typer.Exit(EXIT_FAILED)

@@ -2,48 +2,81 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
-from dataclasses import replace
+import hashlib
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
 
-from clickhouse_byoc.contract.declared.record import follow_code, recorded_values
-from clickhouse_byoc.contract.documents import Document, ReadOnlyDocument
+from clickhouse_byoc.contract.declared.lines import REAPPLY
+from clickhouse_byoc.contract.declared.record import (
+    changed_keys,
+    edited_keys,
+    find_drift,
+    follow_code,
+    recorded_values,
+    values_of,
+)
+from clickhouse_byoc.contract.documents import Document
 from clickhouse_byoc.contract.names import NAMESPACE
-from clickhouse_byoc.contract.objects import requested_warehouse, service_from
 from clickhouse_byoc.contract.outline import warehouse_name_of
 from clickhouse_byoc.contract.stored_spec import stored_spec
-from clickhouse_byoc.costs.estimates import cost_of_service, size_of
-from clickhouse_byoc.costs.prices import HOURS_PER_MONTH, CloudRates, Rates, read_prices
+from clickhouse_byoc.costs.prices import read_prices
 from clickhouse_byoc.infra.state_layers import WAREHOUSES
-from clickhouse_byoc.operations.declared import find_objects
-from clickhouse_byoc.operations.deployments.deployment import Deployment
+from clickhouse_byoc.operations.declared import find_objects, identify
+from clickhouse_byoc.operations.deployments.deployment import Deployment, NoClusterError
 from clickhouse_byoc.operations.deployments.events import Change
+from clickhouse_byoc.operations.deployments.state_digest import canonical
 from clickhouse_byoc.operations.facts import find_facts
+from clickhouse_byoc.operations.plans.price_changes import price_changes
 from clickhouse_byoc.operations.plans.risks.danger import Danger, RiskCategory
 from clickhouse_byoc.operations.plans.steps import Step
 from clickhouse_byoc.operations.warehouses.copy_costs import list_prices
 
 
-def complete_steps(
-    deployment: Deployment, steps: tuple[Step, ...]
-) -> tuple[tuple[Step, ...], list[Danger]]:
-    """Returns the steps from the live specs, and their changes of the price."""
-    if not any(map(is_declared_update, steps)):
-        return steps, []
-    cluster = deployment.cluster()
-    names = {identify(each.new) for each in steps if is_declared_update(each)}
-    objects = find_objects(cluster, NAMESPACE, sorted(names))
-    priced = {("Warehouse", warehouse_name_of(e)) for e in objects if e["kind"] == "Service"}
-    objects += find_objects(cluster, NAMESPACE, sorted(priced - names))
-    steps, rates = (
-        tuple(with_live_spec(s, objects) for s in steps),
-        list_prices(find_facts(cluster)),
+@dataclass(frozen=True, kw_only=True)
+class Completed:
+    steps: tuple[Step, ...]
+    dangers: tuple[Danger, ...] = ()
+    """Those that only the live objects show."""
+    live: Mapping[str, str] = field(default_factory=dict)
+    """Digests of the live values that the update overwrites, by `kind/name/key`."""
+
+
+def complete_steps(deployment: Deployment, steps: tuple[Step, ...]) -> Completed:
+    """Returns the steps from the live specs. An adopted object has only its update."""
+    if not any(map(is_declared, steps)):
+        return Completed(steps=steps)
+    try:
+        cluster = deployment.cluster()
+    except NoClusterError:  # the first update creates all objects
+        return Completed(steps=steps)
+    updates = [each for each in steps if is_declared_update(each)]
+    updated = {each.resource.urn for each in updates}
+    steps = tuple(
+        s for s in steps if s.change is not Change.CREATE or s.resource.urn not in updated
     )
-    return steps, list(price_changes(steps, objects, rates, read_prices().fee)) if rates else []
+    documents = [each.new or each.old for each in steps if is_declared(each)]
+    names = set(map(identify, documents))
+    objects = find_objects(cluster, NAMESPACE, sorted(names))
+    services = (each for each in (*objects, *documents) if each["kind"] == "Service")
+    owners = {("Warehouse", warehouse_name_of(each)) for each in services}
+    objects += find_objects(cluster, NAMESPACE, sorted(owners - names))
+    dangers, live = [], {}
+    for step, found in ((s, e) for s in updates for e in objects if identify(e) == identify(s.new)):
+        dangers += unapplied_keys(step, found)
+        live |= digest_values(found, overwritten_keys(step, found))
+    if rates := list_prices(find_facts(cluster)):
+        priced = [with_live_spec(each, objects) for each in steps if is_declared(each)]
+        dangers += price_changes(priced, objects, rates, read_prices().fee)
+    steps = tuple(with_live_spec(each, objects) for each in steps)
+    return Completed(steps=steps, dangers=tuple(dangers), live=live)
+
+
+def is_declared(step: Step) -> bool:
+    return step.resource.layer == WAREHOUSES and recorded_values(step.new or step.old) is not None
 
 
 def is_declared_update(step: Step) -> bool:
-    is_update = step.resource.layer == WAREHOUSES and step.change is Change.UPDATE
-    return is_update and recorded_values(step.new) is not None
+    return step.change is Change.UPDATE and is_declared(step)
 
 
 def with_live_spec(step: Step, objects: Sequence[Document]) -> Step:
@@ -60,45 +93,39 @@ def with_live_spec(step: Step, objects: Sequence[Document]) -> Step:
     return step
 
 
-def identify(document: ReadOnlyDocument) -> tuple[str, str]:
-    return document["kind"], document["metadata"]["name"]
-
-
-def price_changes(
-    steps: Sequence[Step], objects: Sequence[Document], rates: CloudRates, fee: Rates
-) -> Iterator[Danger]:
-    """Takes steps from `with_live_spec`."""
-    before = monthly_price(objects, rates, fee)
-    for step in steps:
-        if step.resource.layer != WAREHOUSES or step.properties != ("spec",):
-            continue
-        changed = [
-            each | {"spec": stored_spec(step.new)} if identify(each) == identify(step.new) else each
-            for each in objects
-        ]
-        after = monthly_price(changed, rates, fee)
-        least, most = (round(new - old) for old, new in zip(before, after, strict=True))
-        if least or most:
-            amount = (
-                f"{least:+,}" if least == most else f"{least:+,} at least and {most:+,} at most"
-            )
-            yield Danger(
-                kind=RiskCategory.PRICE,
-                resource=step.resource,
-                about=step.display_name,
-                message=f"changes the monthly price by {amount} USD, at list prices",
-            )
-
-
-def monthly_price(objects: Sequence[Document], rates: CloudRates, fee: Rates) -> list[float]:
-    """Returns the lowest and the highest price of all services."""
-    warehouses = {e["metadata"]["name"]: e for e in objects if e["kind"] == "Warehouse"}
-    services = (each for each in objects if each["kind"] == "Service")
-    sizes = (
-        size_of(
-            service_from(each), requested_warehouse(warehouses.get(warehouse_name_of(each), {}))
+def unapplied_keys(step: Step, live: Document) -> Iterator[Danger]:
+    """An object that gets its first record stays as it is, whatever the code says."""
+    drift = find_drift(follow_code(live, recorded_values(step.new) or {}))
+    if drift and recorded_values(live) is None:
+        keys = ", ".join(f"`{each.key}`" for each in drift)
+        yield Danger(
+            kind=RiskCategory.UNAPPLIED,
+            resource=step.resource,
+            about=step.display_name,
+            message=f"keeps its live values of {keys} until someone runs `{REAPPLY}`",
         )
-        for each in services
-    )
-    totals = [cost_of_service(size, rates, fee).total for size in sizes]
-    return [HOURS_PER_MONTH * sum(each[bound] for each in totals) for bound in (0, 1)]
+
+
+def overwritten_keys(step: Step, live: Document) -> set[str]:
+    declared = recorded_values(step.new) or {}
+    changes = changed_keys(live, follow_code(live, declared))
+    return {*edited_keys(live, declared), *(each.key for each in changes)}
+
+
+def digest_values(document: Document, keys: Iterable[str]) -> dict[str, str]:
+    values = values_of(document)
+    return {
+        "/".join((*identify(document), key)): hashlib.sha256(canonical(values.get(key))).hexdigest()
+        for key in sorted(keys)
+    }
+
+
+def read_live(deployment: Deployment, planned: Iterable[str]) -> dict[str, str]:
+    """Returns the present digests for the keys of `Completed.live`, without deleted objects."""
+    keys: dict[tuple[str, str], list[str]] = {}
+    for kind, name, key in (each.split("/", 2) for each in planned):
+        keys.setdefault((kind, name), []).append(key)
+    live: dict[str, str] = {}
+    for each in find_objects(deployment.cluster(), NAMESPACE, keys) if keys else ():
+        live |= digest_values(each, keys[identify(each)])
+    return live

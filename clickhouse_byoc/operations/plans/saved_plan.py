@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Iterator
-from dataclasses import asdict, dataclass
+from collections.abc import Iterator, Mapping
+from dataclasses import asdict, dataclass, field
 from pathlib import Path
 from typing import Any
 
@@ -30,6 +30,8 @@ class Facts:
     tree: str
     state: str
     """Digest of the recorded state that the plan is based on."""
+    live: Mapping[str, str] = field(default_factory=dict)
+    """Digests of the live values that the plan overwrites, by `kind/name/key`."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -125,6 +127,9 @@ def differences(made: Facts, now: Facts) -> Iterator[str]:
         )
     if made.state != now.state:
         yield "the stack's recorded state has changed since, so something else was applied"
+    for place in (each for each in made.live if made.live[each] != now.live.get(each)):
+        kind, name, key = place.split("/", 2)
+        yield f"{key} of {kind.lower()} {name} has changed since, and the plan would overwrite it"
 
 
 def check_fresh(made: Facts, now: Facts) -> None:

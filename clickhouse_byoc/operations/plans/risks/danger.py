@@ -11,7 +11,7 @@ from clickhouse_byoc.operations.plans.clouds import CLOUDS
 from clickhouse_byoc.operations.plans.parents import without_deleted_children
 from clickhouse_byoc.operations.plans.permissions.diff import PermissionChange
 from clickhouse_byoc.operations.plans.permissions.wording import phrases
-from clickhouse_byoc.operations.plans.risks import data_loss, downtime, exposure
+from clickhouse_byoc.operations.plans.risks import data_loss, database_users, downtime, exposure
 from clickhouse_byoc.operations.plans.steps import Step
 from clickhouse_byoc.policies.images import images_of
 from clickhouse_byoc.policies.shapes import UNKNOWN
@@ -28,6 +28,7 @@ class RiskCategory(StrEnum):
     EXPOSURE = "exposure"
     IMAGES = "images"
     DOWNTIME = "downtime"
+    UNAPPLIED = "unapplied"
     PRICE = "price"
 
 
@@ -38,6 +39,7 @@ TITLES = {
     RiskCategory.EXPOSURE: "More network access",
     RiskCategory.IMAGES: "Other images",
     RiskCategory.DOWNTIME: "Downtime or restarts",
+    RiskCategory.UNAPPLIED: "The code is not applied",
     RiskCategory.PRICE: "Another price",
 }
 
@@ -62,9 +64,11 @@ def changed_images(step: Step) -> Iterator[str]:
 CHECKS = (
     (RiskCategory.DATA, data_loss.messages),
     *((RiskCategory.PERMISSIONS, check) for cloud in CLOUDS for check in cloud.permission_checks),
+    (RiskCategory.PERMISSIONS, database_users.wider_access),
     (RiskCategory.EXPOSURE, exposure.messages),
     (RiskCategory.IMAGES, changed_images),
     (RiskCategory.DOWNTIME, downtime.messages),
+    (RiskCategory.DOWNTIME, database_users.removed_users),
 )
 
 

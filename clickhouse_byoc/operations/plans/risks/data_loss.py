@@ -74,6 +74,18 @@ GUARDS = (
         weaker=changes_to(False),
         says="it is no longer backed up",
     ),
+    Guard(
+        type=WAREHOUSE,
+        path="spec.backup.periodHours",
+        weaker=lambda old, new: falls(new, old),
+        says="it is backed up every {new} hours instead of every {old}",
+    ),
+    Guard(
+        type=f"{OWN}:Service",
+        path="spec.zoneSafeInserts",
+        weaker=changes_to(False),
+        says="inserts no longer wait for a second replica: a lost volume can take rows with it",
+    ),
 )
 DATA_CHECKS = merge_tables(cloud.data_checks for cloud in CLOUDS)
 

@@ -79,9 +79,9 @@ INTERRUPTIONS = (
             says=f"gets smaller: {what} falls from {{old}} to {{new}}",
         )
         for path, what in {
-            "memory.minGib": "the GiB of a replica",
-            "memory.maxGib": "the most GiB of a replica",
-            "scaling.horizontal.maxReplicas": "the most replicas",
+            "memory.minGib": "a replica's memory in GiB",
+            "memory.maxGib": "its maximum in GiB",
+            "scaling.horizontal.maxReplicas": "the maximum of replicas",
         }.items()
     ),
     Interruption(
