@@ -80,7 +80,7 @@ def commands_below(name: str, command: Any) -> Iterator[Command]:
 
 
 def argument(name: str, text: str) -> Parameter:
-    return parameter(name.partition(" <")[0].replace("]...", "...").strip("[]").upper(), text)
+    return parameter(re.sub(r"^\[(.*)\]", r"\1", name.partition(" <")[0]).upper(), text)
 
 
 def parameter(name: str, text: str) -> Parameter:

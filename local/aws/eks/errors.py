@@ -16,8 +16,7 @@ def not_found(what: str, name: str) -> ResourceNotFoundException:
 
 
 class UnsupportedZoneError(EKSError):
-    TYPE = "UnsupportedAvailabilityZoneException"
-    STATUS = 400
+    code = "UnsupportedAvailabilityZoneException"
 
 
 def closed_zone(cluster: str, zone: str, others: list[str]) -> UnsupportedZoneError:
