@@ -20,9 +20,10 @@ from clickhouse_byoc.contract.names import NAMESPACE
 from clickhouse_byoc.contract.outline import warehouse_name_of
 from clickhouse_byoc.contract.stored_spec import stored_spec
 from clickhouse_byoc.costs.prices import read_prices
+from clickhouse_byoc.errors import NoClusterError
 from clickhouse_byoc.infra.state_layers import WAREHOUSES
 from clickhouse_byoc.operations.declared import find_objects, identify
-from clickhouse_byoc.operations.deployments.deployment import Deployment, NoClusterError
+from clickhouse_byoc.operations.deployments.deployment import Deployment
 from clickhouse_byoc.operations.deployments.events import Change
 from clickhouse_byoc.operations.deployments.state_digest import canonical
 from clickhouse_byoc.operations.facts import find_facts
@@ -60,7 +61,8 @@ def complete_steps(deployment: Deployment, steps: tuple[Step, ...]) -> Completed
     services = (each for each in (*objects, *documents) if each["kind"] == "Service")
     owners = {("Warehouse", warehouse_name_of(each)) for each in services}
     objects += find_objects(cluster, NAMESPACE, sorted(owners - names))
-    dangers, live = [], {}
+    dangers: list[Danger] = []
+    live: dict[str, str] = {}
     for step, found in ((s, e) for s in updates for e in objects if identify(e) == identify(s.new)):
         dangers += unapplied_keys(step, found)
         live |= digest_values(found, overwritten_keys(step, found))

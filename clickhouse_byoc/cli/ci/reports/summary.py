@@ -240,6 +240,6 @@ def plan(review: Review) -> Iterator[str]:
             "",
             f"`byoc ci apply --plan FOLDER --digest {saved.digest[:SHORT_DIGEST_LENGTH]}`",
         )
-        yield "applies exactly this plan. It fails if files, base or recorded state have changed."
+        yield "applies exactly this plan. It fails if anything that it is based on has changed."
     for text in review.warnings:
         yield from ("", escape_prose(text))
