@@ -52,6 +52,7 @@ def test_the_second_day(cloud: str, tmp_path: Path) -> None:
 def test_a_plan_has_the_steps_of_its_update(cloud: str, tmp_path: Path) -> None:
     """tests/infra/fixed/test_plans.py does this in memory for every key."""
     with CLOUDS[cloud](tmp_path, Path(program("pulumi"))) as site:
+        site.change(limits(3, 9))
         site.pulumi_up().check()
         for edits in (site.additions, site.changes):
             site.change(edits)
