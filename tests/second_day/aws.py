@@ -105,8 +105,8 @@ def site(folder: Path, cli: Path) -> Iterator[Site]:
             document=document,
             refusals=refusals,
             changes=CHANGES,
-            additions={
-                "network.zones": [*document["network"]["zones"], f"{document['region']}d"],
+            additions={  # the region has no fourth zone; test_plans.py adds one
+                "network.interfaceEndpoints": ["sts", "ecr.api", "ecr.dkr"],
                 "storage.spareIdentities": 11,
             },
             grow=grow,
