@@ -37,11 +37,12 @@ def exit_code(error: OperationError) -> int:
 
 
 def report(error: OperationError) -> None:
+    from clickhouse_byoc.cli.output import printable
     from clickhouse_byoc.cli.redaction import redact
     from clickhouse_byoc.operations.manual import reading_hints
 
     label = "\x1b[31merror:\x1b[0m" if sys.stderr.isatty() else "error:"
-    lines = [f"{label} {redact(error.problem)}"]
-    lines += [f"  {line}" for line in error.remedy.splitlines()]
+    lines = [f"{label} {printable(redact(error.problem))}"]
+    lines += [f"  {line}" for line in printable(error.remedy).splitlines()]
     lines += [f"  {hint}" for hint in reading_hints("\n".join(lines))]
     sys.stderr.write("\n".join(lines) + "\n")

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import dataclasses
 import json
+import re
 import shutil
 import sys
 import textwrap
@@ -18,6 +19,8 @@ from typing import Any
 from clickhouse_byoc.contract.documents import UNKNOWN, camel_case
 
 PIPE_WIDTH = 10_000
+TERMINAL_CONTROL = re.compile(r"(?!\r\n)[\x00-\x08\x0b-\x1f\x7f-\x9f]")
+"""Control characters, except for tabs and line breaks."""
 COLOURS: Mapping[str, str] = {
     "Running": "green",
     "Ready": "green",
@@ -44,6 +47,11 @@ class Column:
 
 def column(title: str, *, right: bool = False) -> Column:
     return Column(title=title, right=right)
+
+
+def printable(text: str) -> str:
+    """Shows control characters as escapes, so that users' text cannot control a terminal."""
+    return TERMINAL_CONTROL.sub(lambda found: repr(found[0])[1:-1], text)
 
 
 def say(text: str = "") -> None:
@@ -80,7 +88,7 @@ def print_table(columns: Sequence[Column], rows: Sequence[Sequence[str]]) -> Non
             overflow="fold",
         )
     for row in rows:
-        table.add_row(*(Text(cell, style=COLOURS.get(cell, "")) for cell in row))
+        table.add_row(*(Text(printable(cell), style=COLOURS.get(cell, "")) for cell in row))
     console = Console(width=None if on_terminal else PIPE_WIDTH, highlight=False)
     with console.capture() as captured:
         console.print(table)
@@ -93,8 +101,8 @@ def print_facts(facts: Mapping[str, str]) -> None:
 
     width = max(map(len, facts), default=0)
     for name, value in facts.items():
-        first, *more = wrap_lines(value, width + 2)
-        print_line(f"{name:<{width}}  {typer.style(first, fg=COLOURS.get(first))}")
+        first, *more = wrap_lines(printable(value), width + 2)
+        print_line(f"{printable(name):<{width}}  {typer.style(first, fg=COLOURS.get(first))}")
         for line in more:
             print_line(f"{'':<{width}}  {line}")
 

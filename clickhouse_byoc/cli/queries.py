@@ -18,11 +18,11 @@ from clickhouse_byoc.cli.output import (
     print_json,
     print_line,
     print_table,
+    printable,
 )
 from clickhouse_byoc.cli.services.queries import queries, truncate
 from clickhouse_byoc.cli.stack import StackOption
 from clickhouse_byoc.contract.names import NAMESPACE
-from clickhouse_byoc.operations.plain_text import CONTROL_CHARACTER
 from clickhouse_byoc.operations.services.query_shapes import MAX_PERIOD, RunOrder
 from clickhouse_byoc.operations.units import amount
 
@@ -136,7 +136,7 @@ def show(
     facts = figures_of(run) | {"data read": amount(run.read_bytes, "bytes"), "shape": run.hash}
     if run.all_granules:
         facts["granules"] = f"{run.granules:,} of {run.all_granules:,} were left by the indexes"
-    print_facts(facts | ({"error": printable(run.error)} if run.error else {}))
+    print_facts(facts | ({"error": run.error} if run.error else {}))
     heading("Query")
     print_line(printable(run.text))
     heading("Plan, for today's tables")
@@ -153,11 +153,6 @@ def figures_of(run: QueryRun) -> dict[str, str]:
         "from cache": amount(run.cache_bytes, "bytes"),
         "from bucket": amount(run.bucket_bytes, "bytes"),
     }
-
-
-def printable(text: str) -> str:
-    """Text that other people wrote must not be able to control the terminal."""
-    return "\n".join(CONTROL_CHARACTER.sub(" ", line) for line in text.splitlines())
 
 
 def runs_of(name: str, stack: str | None, namespace: str) -> QueryRuns:

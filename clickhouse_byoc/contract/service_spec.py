@@ -47,6 +47,7 @@ from clickhouse_byoc.contract.server_config import SERVER_CONFIG, ServerConfig
 
 GIB = 1024**3
 MAX_TAGS = 50
+MAX_NETWORKS = 100
 TAG_KEY, TAG_VALUE = r"^[A-Za-z0-9._-]{1,128}$", r"^[A-Za-z0-9._-]{0,256}$"
 HOST_NAME = r"^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
 MAX_HOSTS = 16
@@ -291,7 +292,7 @@ class ServiceSpec:
         Field(
             "Networks from which clients may connect.",
             items="One network.",
-            **list_map("cidr", 100),
+            **list_map("cidr", MAX_NETWORKS),
         ),
     ] = ()
     private_endpoint_ids: Annotated[

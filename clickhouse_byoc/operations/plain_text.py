@@ -10,8 +10,8 @@ import re
 
 from clickhouse_byoc.errors import InvalidRequestError
 
-CONTROL_CHARACTER = re.compile(r"[\x00-\x1f\x7f-\x9f\u2028\u2029]")
-"""Includes Unicode's separators of lines and paragraphs."""
+CONTROL_CHARACTER = re.compile(r"[\x00-\x1f\x7f-\x9f\u2028\u2029\ud800-\udfff]")
+"""Includes Unicode's separators of lines and paragraphs, and surrogates, which UTF-8 lacks."""
 
 
 def control_character_problem(text: str) -> str | None:

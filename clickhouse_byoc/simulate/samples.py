@@ -27,7 +27,7 @@ MAX_QUOTED_CHARS = 40
 PROGRESS_INTERVAL_ROWS = 16_384
 
 UNKNOWN = ("", "nan", "null", "none", "n/a", "na", "-")
-NUMBER = re.compile(r"[-+]?(\d+\.?\d*|\.\d+)([eE][-+]?\d+)?", re.ASCII)
+NUMBER = re.compile(r"[-+]?(\d+(\.\d*)?|\.\d+)([eE][-+]?\d+)?", re.ASCII)
 PLAIN = re.compile(r"\d{1,6}(\.\d+)?", re.ASCII)
 THOUSANDS = re.compile(r"\d{1,3}(,\d{3})+\.\d+|\d{1,3}(,\d{3}){2,}", re.ASCII)
 DECIMAL_COMMA = re.compile(r"\d+,(\d{1,2}|\d{4,})|0,\d+", re.ASCII)

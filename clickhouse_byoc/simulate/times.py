@@ -21,7 +21,9 @@ MAX_TIMESTAMP_S = 4_102_444_800
 SERIAL_1970, SERIAL_2010, SERIAL_2100 = 25_569, 40_179, 73_051
 """Spreadsheets store a date as the number of days since the end of 1899."""
 
-NUMBER = re.compile(r"[-+]?(\d+[.,]?\d*|\.\d+)([eE][-+]?\d+)?", re.ASCII)
+MAX_CELL_LENGTH = 100
+"""No time is longer, and DATE_AND_CLOCK takes quadratic time."""
+NUMBER = re.compile(r"[-+]?(\d+([.,]\d*)?|\.\d+)([eE][-+]?\d+)?", re.ASCII)
 DATE_AND_CLOCK = re.compile(
     r"(.+?)(?:[\s,T]+(\d\d?):(\d\d)(?::(\d\d(?:\.\d+)?))?\s*(?:([AP])\.?M\.?)?\s*(?:UTC|GMT|Z)?)?",
     re.IGNORECASE,
@@ -42,6 +44,8 @@ class TimeColumn:
 
     def add(self, cell: str) -> bool:
         """Adds the time in a cell, which may be empty. Returns False if it holds something else."""
+        if len(cell) > MAX_CELL_LENGTH:
+            return False
         if not cell or NUMBER.fullmatch(cell):
             found = dict.fromkeys(self.orders, parse_timestamp(cell) if cell else nan)
         else:

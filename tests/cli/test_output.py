@@ -2,13 +2,16 @@
 
 from __future__ import annotations
 
+import json
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 from enum import StrEnum
 from typing import Any
 
 import pytest
+from rich.console import Console
 
+from clickhouse_byoc.cli.errors import report
 from clickhouse_byoc.cli.output import (
     age,
     column,
@@ -18,6 +21,8 @@ from clickhouse_byoc.cli.output import (
     print_table,
     span,
 )
+from clickhouse_byoc.cli.sql.rows import print_rows
+from clickhouse_byoc.errors import OperationError
 from clickhouse_byoc.operations.deployments.events import Change
 from clickhouse_byoc.operations.deployments.wording import Tense, sentence
 from clickhouse_byoc.operations.durations import duration
@@ -142,3 +147,14 @@ SECRETS = {
 def test_secrets_are_taken_out(text: str, expected: str) -> None:
     environment = {"AWS_SECRET_ACCESS_KEY": "wJalrXUtnFEMI/K7MDENG", "AWS_SESSION_TOKEN": ""}
     assert redact(text, environment) == expected
+
+
+def test_no_text_controls_the_terminal(capsys: pytest.CaptureFixture[str]) -> None:
+    text = "a\x1b]0;title\x07\rb\x9b"
+    print_table([column("user")], [[text]])
+    print_facts({text: text})
+    print_rows(map(json.dumps, ([text], ["String"], [text])), Console(width=200))
+    report(OperationError(text, text))
+    printed = "".join(capsys.readouterr())
+    assert printed.count(r"a\x1b]0;title\x07\rb\x9b") == 7
+    assert printed.replace("\n", "").isprintable()

@@ -175,3 +175,11 @@ def test_any_rows_are_read_or_refused(rows: list[list[str]], separator: str) -> 
         return
     assert np.isfinite(found.load.cpu_cores).all()
     assert found.load.minutes == len(found.load.memory_gib)
+
+
+@pytest.mark.parametrize("row", ["{}x,1,1", "1,{}x,1", "1{}x,1,1"])
+@pytest.mark.parametrize("filler", ["1", " "])
+def test_a_very_long_cell_is_refused(row: str, filler: str) -> None:
+    """Patterns that take quadratic time would need minutes."""
+    with pytest.raises(FileError):
+        samples_in(f"{ROWS}{row.format(filler * 130_000)}\n")

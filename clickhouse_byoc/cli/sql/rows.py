@@ -11,6 +11,7 @@ from rich.table import Table
 from rich.text import Text
 
 from clickhouse_byoc.cli.errors import CliError
+from clickhouse_byoc.cli.output import printable
 
 ROWS_AT_A_TIME = 200
 NULL = "ᴺᵁᴸᴸ"
@@ -45,7 +46,7 @@ def parsed(line: str) -> list[str]:
 
 
 def cell(value: str | None) -> str:
-    return NULL if value is None or value == NULL else value
+    return NULL if value is None or value == NULL else printable(value)
 
 
 def table(
@@ -60,7 +61,7 @@ def table(
     made = Table(box=None, pad_edge=False, show_header=header, header_style="bold")
     for name, type_, width in zip(names, types, widths, strict=True):
         made.add_column(
-            Text(name),
+            Text(printable(name)),
             justify="right" if type_.startswith(NUMBER_PREFIXES) else "left",
             min_width=min(width, 60),
             overflow="fold",

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator, Sequence
 from typing import Annotated, Any, ClassVar
 
 from pydantic import BaseModel, ConfigDict, Field, ValidationInfo, field_validator
@@ -10,6 +10,7 @@ from pydantic.alias_generators import to_camel
 
 from clickhouse_byoc.operations.plain_text import control_character_problem
 
+MAX_ERRORS = 10
 MAX_VALUE_LENGTH = 80
 MAX_NAME_LENGTH = 256
 Name = Annotated[str, Field(min_length=1, max_length=MAX_NAME_LENGTH)]
@@ -62,9 +63,10 @@ def texts_in(value: Any) -> Iterator[str]:
             yield from texts_in(each)
 
 
-def describe_errors(errors: Iterable[Any]) -> str:
-    """Names each field, what it holds and what is wrong."""
-    return "; ".join(line(each) for each in errors)
+def describe_errors(errors: Sequence[Any]) -> str:
+    """Names the first fields, what each holds and what is wrong."""
+    more = [f"and {len(errors) - MAX_ERRORS:,} more"] if len(errors) > MAX_ERRORS else []
+    return "; ".join([*map(line, errors[:MAX_ERRORS]), *more])
 
 
 def line(error: Any) -> str:

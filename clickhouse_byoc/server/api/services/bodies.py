@@ -17,7 +17,7 @@ from clickhouse_byoc.contract.limits import (
     MAX_RULE_NAME_LENGTH,
 )
 from clickhouse_byoc.contract.routing import Routing
-from clickhouse_byoc.contract.service_spec import MAX_TAGS, TAG_KEY, TAG_VALUE
+from clickhouse_byoc.contract.service_spec import MAX_NETWORKS, MAX_TAGS, TAG_KEY, TAG_VALUE
 from clickhouse_byoc.operations.services.allowlist import Network, cidr_of
 from clickhouse_byoc.operations.services.scaling import Scaling
 from clickhouse_byoc.operations.services.weekly_schedule import WeeklyEntry
@@ -103,7 +103,7 @@ class NewServiceBody(ScalingBody):
     name: Name
     provider: Literal["aws", "gcp", "azure", "kubernetes"]
     region: str
-    ip_access_list: tuple[AddressBody, ...]
+    ip_access_list: tuple[AddressBody, ...] = Field(max_length=MAX_NETWORKS)
     byoc_id: UUID | None = None
     data_warehouse_id: UUID | None = None
     idle_scaling: bool | None = API_IDLING
@@ -134,13 +134,13 @@ class RemovedAddress(AddressBody):
 
 
 class AddressChange(Body):
-    add: tuple[AddressBody, ...] = ()
-    remove: tuple[RemovedAddress, ...] = ()
+    add: tuple[AddressBody, ...] = Field(default=(), max_length=MAX_NETWORKS)
+    remove: tuple[RemovedAddress, ...] = Field(default=(), max_length=MAX_NETWORKS)
 
 
 class TagChange(Body):
-    add: tuple[TagBody, ...] = ()
-    remove: tuple[TagBody, ...] = ()
+    add: tuple[TagBody, ...] = Field(default=(), max_length=MAX_TAGS)
+    remove: tuple[TagBody, ...] = Field(default=(), max_length=MAX_TAGS)
 
 
 class IdChange(Body):
