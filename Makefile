@@ -12,7 +12,7 @@ PYTHON ?= $(shell python$(PYTHON_VERSION) -V >/dev/null 2>&1 && echo python$(PYT
 VENV := .venv
 BYOC := $(VENV)/bin/byoc
 RUN_TESTS := $(VENV)/bin/python -m tests.suites
-CHECK_PYTHON = $(PYTHON) -c 'import sys; sys.exit(sys.version_info < (3, 14) and "Python 3.14 or newer is needed, and this is %s. Name another one: make PYTHON=python3.14" % sys.version.split()[0])'
+CHECK_PYTHON = $(PYTHON) -c 'import sys; sys.exit(not (3, 14) <= sys.version_info < (3, 16) and "Python 3.14 or 3.15 is needed, and this is %s. Name another one: make PYTHON=python3.14" % sys.version.split()[0])'
 CLOUD ?= aws
 STACK := $(if $(filter aws,$(CLOUD)),local,local-$(CLOUD))
 

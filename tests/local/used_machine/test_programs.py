@@ -111,7 +111,7 @@ def test_the_guides_language_host_starts_on_a_machine_that_has_pulumi(
     assert started == "clickhouse_byoc.local.plugins.language_host\n"
 
 
-@pytest.mark.parametrize("minor", [11, 13, 14, 15])
+@pytest.mark.parametrize("minor", [13, 14, 15, 16])
 def test_make_accepts_the_same_pythons_as_the_package(minor: int, tmp_path: Path) -> None:
     allowed = tomllib.loads((ROOT / "pyproject.toml").read_text())["project"]["requires-python"]
     pretend = f"import sys; sys.version_info = (3, {minor}, 0); exec(sys.argv[1])"
