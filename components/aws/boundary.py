@@ -9,6 +9,7 @@ from pulumi_aws import iam
 
 from clickhouse_byoc.components.aws.tags import Tags
 from clickhouse_byoc.components.recorded import find_recorded
+from clickhouse_byoc.components.waiting import once
 from clickhouse_byoc.permissions.aws.boundary import boundary_document
 from clickhouse_byoc.permissions.aws.ci.boundary import ci_boundary
 from clickhouse_byoc.permissions.aws.ci.pipelines import Pipelines
@@ -75,7 +76,9 @@ class Boundary(pulumi.ComponentResource):
             opts=opts,
         )
         arn: pulumi.Output[str] = policy.arn
-        return arn
+        if own != args.scope.boundary_name:
+            return arn
+        return once(pulumi.Output.from_input(args.scope.boundary_arn), [arn])  # roles may have it
 
     def _find(self, scope: Scope) -> str | None:
         """Returns the ARN of the boundary that the deployment has created, if it has."""
