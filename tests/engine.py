@@ -160,7 +160,11 @@ def _run_isolated(
     pulumi.runtime.set_all_config(config, secret_config)
     sdk._get_stack_trace = source_pb2.StackTrace  # they are slow to take, and no test reads them
 
+    def note_position(args: pulumi.ResourceTransformationArgs) -> None:
+        monitor.declared.setdefault((args.type_, args.name), len(monitor.declared))
+
     async def call() -> None:
+        pulumi.runtime.register_stack_transformation(note_position)
         answered = registrations()
         result = program()
         if inspect.isawaitable(result):
@@ -186,7 +190,17 @@ class MemoryMonitor:
     registered: dict[str, Registered] = field(default_factory=dict)
     registered_outputs: dict[str, struct_pb2.Struct] = field(default_factory=dict)
     log: list[tuple[str, str]] = field(default_factory=list)
+    declared: dict[tuple[str, str], int] = field(default_factory=dict)
+    """The position of each type and name in the program."""
     root: Any = None
+
+    def in_stable_order(self) -> tuple[Registered, ...]:
+        """Sorts the resources of each type as the program does. Threads decide when they arrive."""
+        arrived = list(self.registered.values())
+        waiting: dict[str, list[Registered]] = {}
+        for each in sorted(arrived, key=lambda r: self.declared.get((r.type, r.name), -1)):
+            waiting.setdefault(each.type, []).append(each)
+        return tuple(waiting[each.type].pop(0) for each in arrived)
 
     def run(self) -> Run:
         components = {
@@ -201,7 +215,7 @@ class MemoryMonitor:
             )
         )
         return Run(
-            resources=tuple(self.registered.values()),
+            resources=self.in_stable_order(),
             outputs=stack_outputs,
             secret_outputs=frozenset(path.split(".")[0] for path in secret_paths),
             log=tuple(self.log),
