@@ -86,12 +86,16 @@ class Deployment:
         with translate_errors(self.name):
             pulumi_cli.read(command, self.project, self._variables())
 
-    def cluster(self) -> Cluster:
-        """Raises NoClusterError without Kubernetes objects. The outputs can outlast them."""
+    def cluster(self, *, as_engine: bool = False) -> Cluster:
+        """Raises NoClusterError without Kubernetes objects. The outputs can outlast them.
+
+        `as_engine` signs in with the engine's role, since a preview may assume no other.
+        """
         resources = self.state().get("resources") or ()
         if not any(each["type"].startswith("kubernetes:") for each in resources):
             raise NoClusterError(f"Stack {self.name} has no cluster.")
-        return connect(self.project, self.name, self.environment)
+        environment = self._variables() if as_engine else self.environment
+        return connect(self.project, self.name, environment)
 
     def _variables(self) -> dict[str, str]:
         return {**self.environment, **self.stack.workspace.env_vars}

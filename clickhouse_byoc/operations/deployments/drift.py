@@ -56,7 +56,7 @@ def find_key_drift(deployment: Deployment) -> list[Changed]:
         if each["type"].startswith(OWN_OBJECTS) and "id" in each
     }
     found = []
-    for live in find_objects(deployment.cluster(), NAMESPACE, urns) if urns else ():
+    for live in find_objects(deployment.cluster(as_engine=True), NAMESPACE, urns) if urns else ():
         urn, drift = urns[live["kind"], live["metadata"]["name"]], record.find_drift(live)
         if keys := (*(each.as_drift() for each in drift), *record.describe_unapplied(live)):
             found.append(Changed(resource=resource_of(urn), change=Change.UPDATE, properties=keys))

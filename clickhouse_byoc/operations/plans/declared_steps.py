@@ -47,7 +47,7 @@ def complete_steps(deployment: Deployment, steps: tuple[Step, ...]) -> Completed
     if not any(map(is_declared, steps)):
         return Completed(steps=steps)
     try:
-        cluster = deployment.cluster()
+        cluster = deployment.cluster(as_engine=True)
     except NoClusterError:  # the first update creates all objects
         return Completed(steps=steps)
     updates = [each for each in steps if is_declared_update(each)]
@@ -128,6 +128,6 @@ def read_live(deployment: Deployment, planned: Iterable[str]) -> dict[str, str]:
     for kind, name, key in (each.split("/", 2) for each in planned):
         keys.setdefault((kind, name), []).append(key)
     live: dict[str, str] = {}
-    for each in find_objects(deployment.cluster(), NAMESPACE, keys) if keys else ():
+    for each in find_objects(deployment.cluster(as_engine=True), NAMESPACE, keys) if keys else ():
         live |= digest_values(each, keys[identify(each)])
     return live

@@ -79,7 +79,7 @@ def fake_deployment(*objects):
         same = (e for e in objects if (e["kind"], e["metadata"]["name"]) == (kind.name, name))
         return next(same, None)
 
-    return SimpleNamespace(cluster=lambda: SimpleNamespace(find=find))
+    return SimpleNamespace(cluster=lambda as_engine: SimpleNamespace(find=find))
 
 
 def test_the_review_starts_from_the_live_value():

@@ -110,7 +110,7 @@ def test_each_cloud_has_an_image_with_its_own_sdk(cloud: str, sdk: str) -> None:
 
 def test_the_base_is_pinned_by_digest() -> None:
     assert re.fullmatch(
-        r"docker\.io/library/python:3\.11\.\d+-slim-\w+@sha256:[0-9a-f]{64}", default_base()
+        r"docker\.io/library/python:3\.14\.\d+-slim-\w+@sha256:[0-9a-f]{64}", default_base()
     )
 
 
