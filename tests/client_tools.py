@@ -21,6 +21,13 @@ def client_tools() -> Path:
     with building(target) as draft:
         if draft is not None:
             subprocess.run([*uv, "venv", "--quiet", "--relocatable", "--clear", draft], check=True)
-            install = ["pip", "install", "--quiet", "--python", draft / "bin" / "python"]
+            install = [
+                "pip",
+                "install",
+                "--quiet",
+                "--no-deps",
+                "--python",
+                draft / "bin" / "python",
+            ]
             subprocess.run([*uv, *install, "--require-hashes", "-r", LOCK], check=True)
     return target / "bin"

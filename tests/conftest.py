@@ -6,6 +6,7 @@ import gc
 import os
 import signal
 import sys
+import threading
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -76,3 +77,16 @@ def kube_api(tmp_path_factory: pytest.TempPathFactory, worker_id: str) -> Iterat
     """An API server of this test process, with controllers and scheduler and no node."""
     with started_kube_api(tmp_path_factory.mktemp("kube"), worker_id) as api:
         yield api
+
+
+def pytest_collection_finish() -> None:
+    """Makes threads take turns when moto imports a service: its circular imports can deadlock."""
+    if (backends := sys.modules.get("moto.backends")) is None:
+        return
+    turn, load = threading.RLock(), backends._import_backend
+
+    def load_in_turn(*arguments: str) -> object:
+        with turn:
+            return load(*arguments)
+
+    backends._import_backend = load_in_turn
