@@ -51,6 +51,7 @@ def forget_cloud_settings() -> None:
 
 
 def pytest_collection_finish() -> None:
+    serialize_imports_of_moto()
     gc.freeze()  # modules and test items live to the end
 
 
@@ -79,7 +80,7 @@ def kube_api(tmp_path_factory: pytest.TempPathFactory, worker_id: str) -> Iterat
         yield api
 
 
-def pytest_collection_finish() -> None:
+def serialize_imports_of_moto() -> None:
     """Makes threads take turns when moto imports a service: its circular imports can deadlock."""
     if (backends := sys.modules.get("moto.backends")) is None:
         return
