@@ -16,7 +16,7 @@ from clickhouse_byoc.contract.schemas.parts import (
     rule,
     text,
 )
-from clickhouse_byoc.contract.service_spec import AllowedNetwork
+from clickhouse_byoc.contract.service_spec import MAX_NETWORKS, AllowedNetwork
 
 MAX_MISSING_ENTRIES = 100
 MAX_TABLES = 1000
@@ -92,7 +92,9 @@ class Protections:
     allowlist: Annotated[
         tuple[AllowedNetwork, ...],
         Field(
-            "Allow-list of the primary; empty if it had none.", items="One network.", maxItems=100
+            "Allow-list of the primary; empty if it had none.",
+            items="One network.",
+            maxItems=MAX_NETWORKS,
         ),
     ] = ()
     encrypted: Annotated[bool, Field("Whether the warehouse was encrypted.")] = False

@@ -5,6 +5,7 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from itertools import compress
 
 from clickhouse_byoc.contract.declared.lines import REAPPLY
 from clickhouse_byoc.contract.declared.record import (
@@ -66,11 +67,11 @@ def complete_steps(deployment: Deployment, steps: tuple[Step, ...]) -> Completed
     for step, found in ((s, e) for s in updates for e in objects if identify(e) == identify(s.new)):
         dangers += unapplied_keys(step, found)
         live |= digest_values(found, overwritten_keys(step, found))
+    whole = tuple(with_live_spec(each, objects) for each in steps)
     if rates := list_prices(find_facts(cluster)):
-        priced = [with_live_spec(each, objects) for each in steps if is_declared(each)]
+        priced = list(compress(whole, map(is_declared, steps)))
         dangers += price_changes(priced, objects, rates, read_prices().fee)
-    steps = tuple(with_live_spec(each, objects) for each in steps)
-    return Completed(steps=steps, dangers=tuple(dangers), live=live)
+    return Completed(steps=whole, dangers=tuple(dangers), live=live)
 
 
 def is_declared(step: Step) -> bool:

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 
-from clickhouse_byoc.contract.documents import Document
+from clickhouse_byoc.contract.documents import Document, ReadOnlyDocument
 from clickhouse_byoc.contract.objects import requested_warehouse, service_from
 from clickhouse_byoc.contract.outline import warehouse_name_of
 from clickhouse_byoc.contract.stored_spec import stored_spec
@@ -22,9 +23,12 @@ def price_changes(
     """Takes the steps of declared objects from `with_live_spec`, and the live objects."""
     created = (dict(each.new) for each in steps if each.change is Change.CREATE)
     warehouses = [each for each in created if each["kind"] == "Warehouse"]
-    present = {identify(each): each for each in (*warehouses, *objects)}
-    before = monthly_price(present.values(), rates, fee)
+    by_warehouse: dict[str, dict[tuple[str, str], Document]] = defaultdict(dict)
+    for each in (*warehouses, *objects):
+        by_warehouse[owner_of(each)][identify(each)] = each
     for step in steps:
+        present = by_warehouse[owner_of(step.new or step.old)]
+        before = monthly_price(present.values(), rates, fee)
         changed = dict(present)
         if step.new:
             key = identify(step.new)
@@ -43,6 +47,12 @@ def price_changes(
                 about=step.display_name,
                 message=f"changes the monthly price by {amount} USD, at list prices",
             )
+
+
+def owner_of(document: ReadOnlyDocument) -> str:
+    """Returns the name of the warehouse whose price the object affects. A pipe has none."""
+    is_warehouse = document["kind"] == "Warehouse"
+    return str(document["metadata"]["name"]) if is_warehouse else warehouse_name_of(document)
 
 
 def monthly_price(objects: Iterable[Document], rates: CloudRates, fee: Rates) -> list[float]:

@@ -6,10 +6,10 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from clickhouse_byoc.contract.users import UserAccess
+from clickhouse_byoc.operations.plans.risks.data_loss import WAREHOUSE
 from clickhouse_byoc.operations.plans.steps import Props, Step
 from clickhouse_byoc.policies.shapes import at, kind_of
 
-WAREHOUSE = "kubernetes:byoc.clickhouse.dev:Warehouse"
 LEVELS = list(UserAccess)
 """Each level includes those before it."""
 
