@@ -67,7 +67,7 @@ from clickhouse_byoc.controller.pipes.tools import PipeTools
 from clickhouse_byoc.controller.query_durations import QueryDurations, poll_forever
 from clickhouse_byoc.controller.reconcile import identities
 from clickhouse_byoc.controller.reconcile.journal import ControllerMetrics, Journal
-from clickhouse_byoc.controller.reconcile.service import World
+from clickhouse_byoc.controller.reconcile.world import World
 
 RID_LETTERS = "bcdfghjklmnpqrstvwxz0123456789"
 RID_LENGTH = 6

@@ -24,8 +24,9 @@ from clickhouse_byoc.controller.parallel_queries import ParallelMap
 from clickhouse_byoc.controller.reconcile.access import reconcile_access
 from clickhouse_byoc.controller.reconcile.backups import reconcile_backups
 from clickhouse_byoc.controller.reconcile.pipe import reconcile_pipe
-from clickhouse_byoc.controller.reconcile.service import World, reconcile_service
+from clickhouse_byoc.controller.reconcile.service import reconcile_service
 from clickhouse_byoc.controller.reconcile.warehouse import reconcile_warehouse
+from clickhouse_byoc.controller.reconcile.world import World
 from clickhouse_byoc.controller.work_queue import MIN_RETRY_DELAY, Lane, WorkQueue, retry_delay
 from clickhouse_byoc.object_cache.object_store import Change
 

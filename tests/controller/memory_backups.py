@@ -15,10 +15,10 @@ from clickhouse_byoc.controller.backups.metrics import BackupMetrics
 from clickhouse_byoc.controller.cluster import Login, Peer
 from clickhouse_byoc.controller.kubernetes.backups import KubeBackups
 from clickhouse_byoc.warehouses.backups.completeness import KeeperTable, LeftOut
-from clickhouse_byoc.warehouses.backups.decision import OnReplica, Progress
 from clickhouse_byoc.warehouses.backups.isolation import Isolated
 from clickhouse_byoc.warehouses.backups.manifest import table_of
 from clickhouse_byoc.warehouses.backups.restore import OperationState
+from clickhouse_byoc.warehouses.backups.steps import OnReplica, Progress
 from clickhouse_byoc.warehouses.backups.table_statistics import PartName
 from tests.controller.memory_kube import MemoryKube
 

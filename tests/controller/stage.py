@@ -17,8 +17,9 @@ from clickhouse_byoc.controller.cluster import Key
 from clickhouse_byoc.controller.kubernetes.cluster import KubernetesCluster
 from clickhouse_byoc.controller.reconcile.backups import reconcile_backups
 from clickhouse_byoc.controller.reconcile.journal import ControllerMetrics, Journal
-from clickhouse_byoc.controller.reconcile.service import World, reconcile_service
+from clickhouse_byoc.controller.reconcile.service import reconcile_service
 from clickhouse_byoc.controller.reconcile.warehouse import reconcile_warehouse
+from clickhouse_byoc.controller.reconcile.world import World
 from tests.controller.memory_access import MemoryAccessSql, access_tools
 from tests.controller.memory_backups import MemoryBackupSql, MemoryStore, backup_tools
 from tests.controller.memory_databases import MemoryDatabases

@@ -13,10 +13,10 @@ from clickhouse_byoc.controller.clickhouse.backups import MAX_PARTS, SqlBackups
 from clickhouse_byoc.controller.clickhouse.sql_client import RejectedError, SqlError
 from clickhouse_byoc.sql.definition import Definition
 from clickhouse_byoc.warehouses.backups import completeness, proof
-from clickhouse_byoc.warehouses.backups.decision import OnReplica
 from clickhouse_byoc.warehouses.backups.isolation import isolate
 from clickhouse_byoc.warehouses.backups.restore import OperationState
 from clickhouse_byoc.warehouses.backups.statements import Stored
+from clickhouse_byoc.warehouses.backups.steps import OnReplica
 from clickhouse_byoc.warehouses.server.stopped_databases import ListedTable
 from tests.controller.memory_backups import MemoryStore
 from tests.controller.scripted_sql import LOGIN, PEER, REFUSAL, SILENCE, ScriptedSql

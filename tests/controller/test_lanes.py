@@ -21,7 +21,7 @@ from clickhouse_byoc.controller.lanes import (
 )
 from clickhouse_byoc.controller.operator import Operator
 from clickhouse_byoc.controller.parallel_queries import MAX_THREADS
-from clickhouse_byoc.controller.reconcile.service import World
+from clickhouse_byoc.controller.reconcile.world import World
 from clickhouse_byoc.controller.work_queue import Lane
 from clickhouse_byoc.object_cache.object_store import Change
 from tests.controller.stage import Stage

@@ -15,8 +15,9 @@ from clickhouse_byoc.controller.collection.passes import Passes
 from clickhouse_byoc.controller.kubernetes.client import SERVICE
 from clickhouse_byoc.controller.kubernetes.indexes import terms_of
 from clickhouse_byoc.controller.reconcile.backups import reconcile_backups
-from clickhouse_byoc.controller.reconcile.service import World, reconcile_service
+from clickhouse_byoc.controller.reconcile.service import reconcile_service
 from clickhouse_byoc.controller.reconcile.warehouse import reconcile_warehouse
+from clickhouse_byoc.controller.reconcile.world import World
 from clickhouse_byoc.object_cache.object_store import Term
 from tests.controller.memory_kube import MemoryKube
 from tests.controller.stage import PRIMARY, READER, WAREHOUSE, Stage

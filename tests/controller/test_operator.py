@@ -28,7 +28,7 @@ from clickhouse_byoc.controller.kubernetes.client import SERVICE, WAREHOUSE, Kub
 from clickhouse_byoc.controller.kubernetes.cluster import KubernetesCluster
 from clickhouse_byoc.controller.operator import Operator, run_operator
 from clickhouse_byoc.controller.reconcile.journal import ControllerMetrics, Journal
-from clickhouse_byoc.controller.reconcile.service import World
+from clickhouse_byoc.controller.reconcile.world import World
 from clickhouse_byoc.controller.work_queue import Lane
 from clickhouse_byoc.scaling.time_limits import Limits
 from tests.controller.memory_access import access_tools

@@ -35,7 +35,7 @@ from clickhouse_byoc.controller.kubernetes.cached_client import CachedKube, scop
 from clickhouse_byoc.controller.kubernetes.cluster import KubernetesCluster
 from clickhouse_byoc.controller.operator import Operator, run_operator
 from clickhouse_byoc.controller.reconcile.journal import Journal
-from clickhouse_byoc.controller.reconcile.service import World
+from clickhouse_byoc.controller.reconcile.world import World
 from clickhouse_byoc.scaling.time_limits import Limits
 from clickhouse_byoc.telemetry.program import cloud_of_pod
 

@@ -6,7 +6,8 @@ import pytest
 
 from clickhouse_byoc.contract.pipes.objects import pipe_from
 from clickhouse_byoc.warehouses.pipes import connection, files, loads, targets
-from clickhouse_byoc.warehouses.pipes.fields import Layout, Settings
+from clickhouse_byoc.warehouses.pipes.fields import Layout
+from clickhouse_byoc.warehouses.pipes.formats import Settings
 from clickhouse_byoc.warehouses.pipes.tables import Names, assignments
 from tests.versions.engines import RELEASES, started
 from tests.warehouses.samples import LAKE

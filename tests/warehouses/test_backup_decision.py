@@ -12,14 +12,8 @@ from clickhouse_byoc.contract.backup import (
 from clickhouse_byoc.contract.backup_plan import BackupPlan
 from clickhouse_byoc.contract.limits import PERIOD_HOURS
 from clickhouse_byoc.warehouses.backups.chain import choose_base
-from clickhouse_byoc.warehouses.backups.decision import (
-    BackupAction,
-    BackupsSeen,
-    OnReplica,
-    Progress,
-    backups_to_update,
-    decide_backups,
-)
+from clickhouse_byoc.warehouses.backups.decision import backups_to_update, decide_backups
+from clickhouse_byoc.warehouses.backups.steps import BackupAction, BackupsSeen, OnReplica, Progress
 from tests.warehouses.backup_samples import (
     HOUR,
     LIMITS,

@@ -18,11 +18,11 @@ from clickhouse_byoc.sql.definition import Definition
 from clickhouse_byoc.sql.references import Key as TableKey
 from clickhouse_byoc.warehouses.backups.altered_views import InnerTables
 from clickhouse_byoc.warehouses.backups.completeness import KeeperTable, LeftOut
-from clickhouse_byoc.warehouses.backups.decision import Progress, Sleeping
 from clickhouse_byoc.warehouses.backups.isolation import Isolated
 from clickhouse_byoc.warehouses.backups.limits import BackupLimits
 from clickhouse_byoc.warehouses.backups.restore import OperationState
 from clickhouse_byoc.warehouses.backups.statements import Stored, Tables
+from clickhouse_byoc.warehouses.backups.steps import Progress, Sleeping
 from clickhouse_byoc.warehouses.backups.table_statistics import PartName
 
 Refusals = Sequence[tuple[Definition, str]]

@@ -19,11 +19,11 @@ from clickhouse_byoc.sql.references import Key
 from clickhouse_byoc.warehouses.backups import altered_views, completeness, inactive_objects, trial
 from clickhouse_byoc.warehouses.backups import statements as backup_statements
 from clickhouse_byoc.warehouses.backups.completeness import KeeperTable, LeftOut
-from clickhouse_byoc.warehouses.backups.decision import OnReplica, Progress
 from clickhouse_byoc.warehouses.backups.inactive_objects import Change
 from clickhouse_byoc.warehouses.backups.isolation import Isolated
 from clickhouse_byoc.warehouses.backups.restore import OperationState
 from clickhouse_byoc.warehouses.backups.statements import Stored, Tables
+from clickhouse_byoc.warehouses.backups.steps import OnReplica, Progress
 from clickhouse_byoc.warehouses.backups.table_statistics import PartName, figures
 from clickhouse_byoc.warehouses.server import statements
 from clickhouse_byoc.warehouses.server.creation import create_all, in_dependency_order

@@ -39,7 +39,6 @@ from clickhouse_byoc.controller.kubernetes.indexes import (
 )
 from clickhouse_byoc.controller.kubernetes.parsed_objects import ParsedObjects
 from clickhouse_byoc.warehouses.backups.bucket_record import found_document
-from clickhouse_byoc.warehouses.backups.decision import Sleeping
 from clickhouse_byoc.warehouses.backups.external_id import new_role_secret, role_secret_name
 from clickhouse_byoc.warehouses.backups.isolation import Isolated
 from clickhouse_byoc.warehouses.backups.isolation_record import (
@@ -48,6 +47,7 @@ from clickhouse_byoc.warehouses.backups.isolation_record import (
     read_isolated,
     secret_name,
 )
+from clickhouse_byoc.warehouses.backups.steps import Sleeping
 from clickhouse_byoc.warehouses.backups.storage import places
 from clickhouse_byoc.warehouses.lifecycle.status import would_change
 

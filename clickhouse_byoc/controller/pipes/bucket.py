@@ -21,7 +21,7 @@ from clickhouse_byoc.controller.pipes.source import PipeRefusedError, Site
 from clickhouse_byoc.warehouses.pipes import files, loads, surveys, tables
 from clickhouse_byoc.warehouses.pipes.connection import bucket_connection
 from clickhouse_byoc.warehouses.pipes.failures import is_passing, summary
-from clickhouse_byoc.warehouses.pipes.fields import REQUIRED_NOTE, SPARSE_NOTE, names_noted
+from clickhouse_byoc.warehouses.pipes.field_notes import REQUIRED_NOTE, SPARSE_NOTE, names_noted
 from clickhouse_byoc.warehouses.pipes.new_fields import ignored_note, noted_fields
 from clickhouse_byoc.warehouses.pipes.reading import Problem, Reading
 

@@ -18,15 +18,10 @@ from clickhouse_byoc.warehouses.pipes.failures import (
     lacking_field,
     summary,
 )
-from clickhouse_byoc.warehouses.pipes.fields import (
-    ALLOW_MISSING,
-    CONVERTED_NOTE,
-    LONG_NOTE,
-    SPARSE_NOTE,
-    WITH_HEADER,
-    Layout,
-)
+from clickhouse_byoc.warehouses.pipes.field_notes import CONVERTED_NOTE, LONG_NOTE, SPARSE_NOTE
+from clickhouse_byoc.warehouses.pipes.fields import Layout
 from clickhouse_byoc.warehouses.pipes.files import File, listing_query
+from clickhouse_byoc.warehouses.pipes.formats import ALLOW_MISSING, WITH_HEADER
 from clickhouse_byoc.warehouses.pipes.values import is_nullable
 
 MAX_PARALLEL_READS = 8

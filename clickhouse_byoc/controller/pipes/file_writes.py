@@ -12,13 +12,9 @@ from clickhouse_byoc.controller.pipes.session import Session
 from clickhouse_byoc.controller.pipes.source import PipeRefusedError
 from clickhouse_byoc.warehouses.pipes import loads, targets
 from clickhouse_byoc.warehouses.pipes.failures import MAY_BE_LOADED
-from clickhouse_byoc.warehouses.pipes.fields import (
-    CONVERTED_NOTE,
-    LONG_NOTE,
-    SPARSE_NOTE,
-    Layout,
-    Settings,
-)
+from clickhouse_byoc.warehouses.pipes.field_notes import CONVERTED_NOTE, LONG_NOTE, SPARSE_NOTE
+from clickhouse_byoc.warehouses.pipes.fields import Layout
+from clickhouse_byoc.warehouses.pipes.formats import Settings
 from clickhouse_byoc.warehouses.pipes.loads import Load
 from clickhouse_byoc.warehouses.pipes.tables import Names
 

@@ -22,7 +22,7 @@ from clickhouse_byoc.contract.names import NAMESPACE
 from clickhouse_byoc.contract.system_tables import tables_for
 from clickhouse_byoc.controller.access_interfaces import Session
 from clickhouse_byoc.controller.cluster import Key, Login, Peer
-from clickhouse_byoc.controller.reconcile.service import World
+from clickhouse_byoc.controller.reconcile.world import World
 from clickhouse_byoc.scaling.replicas import PodPhase
 
 RETRY_DELAY = timedelta(seconds=5)

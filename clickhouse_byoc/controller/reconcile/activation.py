@@ -9,7 +9,7 @@ from clickhouse_byoc.contract.restore import RestorePhase
 from clickhouse_byoc.controller.backups.interfaces import RefusedError
 from clickhouse_byoc.controller.cluster import Key
 from clickhouse_byoc.controller.reconcile.restore import report
-from clickhouse_byoc.controller.reconcile.service import World
+from clickhouse_byoc.controller.reconcile.world import World
 
 log = structlog.get_logger("controller")
 

@@ -13,15 +13,10 @@ from clickhouse_byoc.contract.service_status import IdleMemory
 from clickhouse_byoc.controller.backups.interfaces import BackupTools
 from clickhouse_byoc.controller.cluster import Key, Login, Peer, ReplicaObservation
 from clickhouse_byoc.controller.reconcile.keeper.definitions_copy import serving_address
-from clickhouse_byoc.controller.reconcile.service import World
+from clickhouse_byoc.controller.reconcile.world import World
 from clickhouse_byoc.scaling.replicas import PodPhase
-from clickhouse_byoc.warehouses.backups.decision import (
-    BackupsSeen,
-    OnReplica,
-    Progress,
-    Sleeping,
-    running_backup,
-)
+from clickhouse_byoc.warehouses.backups.decision import running_backup
+from clickhouse_byoc.warehouses.backups.steps import BackupsSeen, OnReplica, Progress, Sleeping
 from clickhouse_byoc.warehouses.backups.storage import backup_place
 from clickhouse_byoc.warehouses.lifecycle.last_backup import wants_last_backup
 from clickhouse_byoc.warehouses.lifecycle.status import ReportedWarehouse

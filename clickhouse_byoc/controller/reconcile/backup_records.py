@@ -9,8 +9,8 @@ from clickhouse_byoc.common.cluster_error import ClusterError
 from clickhouse_byoc.contract.backup import Backup
 from clickhouse_byoc.contract.backup_plan import Place
 from clickhouse_byoc.controller.backups.records import BackupRecords
-from clickhouse_byoc.warehouses.backups.decision import BackupAction, BackupStep
 from clickhouse_byoc.warehouses.backups.removal import backups_to_record
+from clickhouse_byoc.warehouses.backups.steps import BackupAction, BackupStep
 
 DESTRUCTIVE_ACTIONS = (BackupAction.EXPIRE, BackupAction.ERASE)
 REFUSAL_TIMEOUT = timedelta(minutes=3)

@@ -31,17 +31,17 @@ from clickhouse_byoc.controller.reconcile.backup_records import (
 from clickhouse_byoc.controller.reconcile.backup_survey import BackupSurvey
 from clickhouse_byoc.controller.reconcile.restore import reconcile_restore
 from clickhouse_byoc.controller.reconcile.restore_copy import copy_backup, erase_used_copy
-from clickhouse_byoc.controller.reconcile.service import NOW, World
+from clickhouse_byoc.controller.reconcile.service import NOW
+from clickhouse_byoc.controller.reconcile.world import World
 from clickhouse_byoc.warehouses.backups.chain import bases
 from clickhouse_byoc.warehouses.backups.decision import (
-    BackupAction,
-    BackupStep,
     backups_to_update,
     decide_backups,
     is_covered,
     running_backup,
 )
 from clickhouse_byoc.warehouses.backups.restore import POLL
+from clickhouse_byoc.warehouses.backups.steps import BackupAction, BackupStep
 from clickhouse_byoc.warehouses.backups.summary import WARNING_REASONS, summary
 from clickhouse_byoc.warehouses.backups.trimming import trimmed_backups
 from clickhouse_byoc.warehouses.identities import awaits_identity

@@ -8,7 +8,7 @@ from clickhouse_byoc.contract.model import Deployment, Warehouse
 from clickhouse_byoc.contract.timestamps import format_timestamp
 from clickhouse_byoc.contract.verification import DATA_LEFT
 from clickhouse_byoc.contract.warehouse_spec import Retention
-from clickhouse_byoc.controller.reconcile.service import World
+from clickhouse_byoc.controller.reconcile.world import World
 from clickhouse_byoc.warehouses.backups.storage import COPY_FOLDER, data_place
 from clickhouse_byoc.warehouses.server.storage_profiles import uses_bucket
 

@@ -14,7 +14,7 @@ from clickhouse_byoc.controller.cluster import Key
 from clickhouse_byoc.controller.pipes.objects import WAREHOUSE_NOTE
 from clickhouse_byoc.controller.pipes.source import PipeRefusedError, Site, StepPendingError
 from clickhouse_byoc.controller.pipes.tools import PipeTools
-from clickhouse_byoc.controller.reconcile.service import World
+from clickhouse_byoc.controller.reconcile.world import World
 from clickhouse_byoc.warehouses.pipes.connection import without_credentials
 from clickhouse_byoc.warehouses.pipes.decision import (
     PipeAction,

@@ -25,7 +25,8 @@ from clickhouse_byoc.controller.backups.interfaces import BackupTools, RefusedEr
 from clickhouse_byoc.controller.backups.records import all_statistics
 from clickhouse_byoc.controller.cluster import Key, Login, Peer
 from clickhouse_byoc.controller.reconcile.restore_sending import RestoreSender
-from clickhouse_byoc.controller.reconcile.service import NOW, World
+from clickhouse_byoc.controller.reconcile.service import NOW
+from clickhouse_byoc.controller.reconcile.world import World
 from clickhouse_byoc.scaling.replicas import PodPhase
 from clickhouse_byoc.warehouses.backups.restore import (
     Comparison,

@@ -11,7 +11,8 @@ from clickhouse_byoc.contract.restore import CopyState, Restore, RestorePhase, R
 from clickhouse_byoc.controller.backups.copies import BackupCopy
 from clickhouse_byoc.controller.backups.files import BackupFiles
 from clickhouse_byoc.controller.reconcile.restore import report
-from clickhouse_byoc.controller.reconcile.service import NOW, World
+from clickhouse_byoc.controller.reconcile.service import NOW
+from clickhouse_byoc.controller.reconcile.world import World
 from clickhouse_byoc.warehouses.backups.restore import FIRST_RETRY, POLL
 from clickhouse_byoc.warehouses.backups.storage import COPY_FOLDER, copy_place, data_place
 

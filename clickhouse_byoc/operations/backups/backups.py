@@ -21,6 +21,12 @@ from clickhouse_byoc.contract.stored_spec import (
 )
 from clickhouse_byoc.contract.unreadable import parse_readable
 from clickhouse_byoc.errors import InvalidRequestError, NotFoundError, OperationError
+from clickhouse_byoc.operations.backups.ending import (
+    describe_backup,
+    describe_restore,
+    has_ended,
+    is_restored,
+)
 from clickhouse_byoc.operations.backups.origin import MIN_SERVICE_SPEC, Origin, origin_from
 from clickhouse_byoc.operations.backups.requests import check_backup_name, check_retention
 from clickhouse_byoc.operations.backups.restore_source import check_names, check_source
@@ -28,7 +34,6 @@ from clickhouse_byoc.operations.backups.view import (
     BackupView,
     RestoreView,
     backup_view,
-    format_bytes,
     restore_view,
 )
 from clickhouse_byoc.operations.cluster import BACKUP, SERVICE, WAREHOUSE, Cluster
@@ -40,8 +45,6 @@ from clickhouse_byoc.operations.services.changes import object_document
 from clickhouse_byoc.operations.services.services import Services, request
 from clickhouse_byoc.operations.waiting import Progress, no_progress, require_existing, wait_until
 from clickhouse_byoc.operations.warehouses.identities import refuse_without_identity
-
-REFUSAL_REASONS = ("NoWarehouse", "NoBackupBucket")
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -356,48 +359,6 @@ class Backups:
             reached=lambda phase: phase != "Creating",
             timeout=timeout,
         )
-
-
-def has_ended(view: BackupView | None) -> bool:
-    if view is None:
-        return True
-    if view.phase == "Failed" or view.reason in REFUSAL_REASONS:
-        raise OperationError(
-            f"Backup {view.name} failed: {view.message or view.reason}",
-            f"`byoc backup show {view.name}` shows the details.",
-        )
-    if view.phase == "Incomplete":
-        raise OperationError(
-            f"Backup {view.name} is incomplete: {view.message}",
-            "The rest of the backup can be restored."
-            " docs/backups-reference.md#what-a-backup-contains says what to do in each case.",
-        )
-    return view.phase == "Done"
-
-
-def is_restored(view: RestoreView | None) -> bool:
-    if view is not None and view.phase == "Failed":
-        raise OperationError(
-            f"The restore into {view.warehouse} failed: {view.message or view.reason}",
-            f"Check `byoc warehouse show {view.warehouse}`, then delete it and restore again.",
-        )
-    return view is None or view.phase == "Done"
-
-
-def describe_backup(view: BackupView) -> str:
-    parts = [view.phase]
-    if view.phase == "Running":
-        parts.append(f"{view.type} on replica {view.replica}, {view.files_written} files written")
-    elif view.phase == "Done":
-        parts.append(f"{view.type}, {format_bytes(view.size_bytes)}")
-    if view.message:
-        parts.append(view.message)
-    return ", ".join(parts)
-
-
-def describe_restore(view: RestoreView) -> str:
-    message = view.message if view.message != view.step else ""
-    return ", ".join(part for part in (view.phase, view.step, view.backup, message) if part)
 
 
 def is_primary(service: Document, warehouse: str) -> bool:

@@ -10,7 +10,8 @@ from clickhouse_byoc.contract.pipes.sources import BucketSource
 from clickhouse_byoc.errors import InvalidRequestError
 from clickhouse_byoc.sql.mutations import names_in
 from clickhouse_byoc.sql.statement import Statement
-from clickhouse_byoc.warehouses.pipes.fields import BUCKET_FIELDS, BY_POSITION, KAFKA_FIELDS
+from clickhouse_byoc.warehouses.pipes.fields import BUCKET_FIELDS, KAFKA_FIELDS
+from clickhouse_byoc.warehouses.pipes.formats import BY_POSITION
 from clickhouse_byoc.warehouses.pipes.nested import container_of
 from clickhouse_byoc.warehouses.pipes.values import bare_type, can_be_nullable, is_nullable
 

@@ -23,12 +23,12 @@ from clickhouse_byoc.operations.sql.reading import connection_errors
 from clickhouse_byoc.operations.sql.target import Target, client_for, operator_target
 from clickhouse_byoc.warehouses.pipes import connection, kafka, samples, tables
 from clickhouse_byoc.warehouses.pipes.failures import summary
-from clickhouse_byoc.warehouses.pipes.fields import (
+from clickhouse_byoc.warehouses.pipes.fields import Layout
+from clickhouse_byoc.warehouses.pipes.formats import (
     ALLOW_MISSING,
     BY_POSITION,
     TEXT_FORMATS,
     WITH_HEADER,
-    Layout,
     Settings,
     format_settings,
 )

@@ -14,7 +14,7 @@ from clickhouse_byoc.errors import InvalidRequestError
 from clickhouse_byoc.operations.pipes.discovery import ATTEMPTS, Replica, add_collection
 from clickhouse_byoc.operations.pipes.postgres import check_database
 from clickhouse_byoc.warehouses.pipes import connection, kafka, samples, tables, targets, trials
-from clickhouse_byoc.warehouses.pipes.fields import format_settings
+from clickhouse_byoc.warehouses.pipes.formats import format_settings
 from clickhouse_byoc.warehouses.server.statements import sync_database
 
 WITHOUT_INSERTS = ("View", "Dictionary")

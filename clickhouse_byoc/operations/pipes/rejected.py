@@ -14,7 +14,8 @@ from clickhouse_byoc.operations.pipes.rules import check_sql_fields
 from clickhouse_byoc.sql.deduplication import DEDUPLICATING, TOKEN
 from clickhouse_byoc.warehouses.pipes import connection, samples
 from clickhouse_byoc.warehouses.pipes.failures import BAD_VALUE
-from clickhouse_byoc.warehouses.pipes.fields import KAFKA_FIELDS, PROBLEM, Layout, Settings, by_name
+from clickhouse_byoc.warehouses.pipes.fields import KAFKA_FIELDS, PROBLEM, Layout, by_name
+from clickhouse_byoc.warehouses.pipes.formats import Settings
 from clickhouse_byoc.warehouses.pipes.tables import Names
 from clickhouse_byoc.warehouses.server.statements import identifier, literal
 

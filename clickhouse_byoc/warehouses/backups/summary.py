@@ -6,9 +6,10 @@ from clickhouse_byoc.contract.backup import BackupReason
 from clickhouse_byoc.contract.bucket_expiry import why_too_long
 from clickhouse_byoc.contract.warehouse_status import BackupsStatus
 from clickhouse_byoc.warehouses.backups.chain import finish_order
-from clickhouse_byoc.warehouses.backups.decision import BackupsSeen, is_covered, running_backup
+from clickhouse_byoc.warehouses.backups.decision import is_covered, running_backup
 from clickhouse_byoc.warehouses.backups.expiry import describe_expiry
 from clickhouse_byoc.warehouses.backups.schedule import next_due
+from clickhouse_byoc.warehouses.backups.steps import BackupsSeen
 from clickhouse_byoc.warehouses.lifecycle.status import Condition
 
 WARNING_REASONS = (

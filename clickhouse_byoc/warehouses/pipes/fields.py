@@ -1,6 +1,5 @@
 """The columns in which a queue reads the fields of a source, and the query that checks them."""
 
-import json
 import re
 from collections import Counter
 from collections.abc import Collection, Iterable, Mapping
@@ -14,6 +13,22 @@ from clickhouse_byoc.contract.pipes.sources import BucketSource, KafkaSource
 from clickhouse_byoc.sql.mutations import names_in
 from clickhouse_byoc.sql.statement import Statement
 from clickhouse_byoc.warehouses.pipes.failures import LACKING_FIELD, LARGE_NUMBER
+from clickhouse_byoc.warehouses.pipes.field_notes import (
+    CONVERTED_NOTE,
+    LONG_NOTE,
+    REQUIRED_NOTE,
+    SPARSE_NOTE,
+    names_noted,
+)
+from clickhouse_byoc.warehouses.pipes.formats import (
+    ALLOW_MISSING,
+    BY_POSITION,
+    TABULAR,
+    TEXT_FORMATS,
+    WITH_HEADER,
+    Settings,
+    format_settings,
+)
 from clickhouse_byoc.warehouses.pipes.nested import NestedReader, container_of
 from clickhouse_byoc.warehouses.pipes.values import (
     DAY_OR_MONTH,
@@ -27,8 +42,6 @@ from clickhouse_byoc.warehouses.pipes.values import (
     typed_reader,
 )
 from clickhouse_byoc.warehouses.server.statements import identifier, literal
-
-Settings = Mapping[str, str | int]
 
 KAFKA_FIELDS = {
     "_topic": "LowCardinality(String)",
@@ -47,32 +60,6 @@ BUCKET_FIELDS = {
     "_time": "Nullable(DateTime)",
 }
 """Virtual columns of the engines, with their types."""
-WITH_HEADER = ("CSVWithNames", "TabSeparatedWithNames")
-BY_POSITION = ("CSV", "TabSeparated", "JSONAsObject")
-"""Formats whose fields have no names."""
-TABULAR = (*WITH_HEADER, "CSV", "TabSeparated")
-TEXT_FORMATS = (*TABULAR, "JSONEachRow")
-FORMAT_DEFAULTS: Settings = {
-    "input_format_csv_skip_trailing_empty_lines": 1,
-    "input_format_csv_allow_cr_end_of_line": 1,
-    "input_format_tsv_skip_trailing_empty_lines": 1,
-    "input_format_tsv_crlf_end_of_line": 1,
-    "input_format_avro_allow_missing_fields": 1,
-    "date_time_overflow_behavior": "throw",
-}
-ALLOW_MISSING = {
-    "Parquet": "input_format_parquet_allow_missing_columns",
-    "Avro": "input_format_avro_allow_missing_fields",
-}
-"""Formats whose files have a schema, with the setting that lets a file lack columns."""
-REQUIRED_NOTE = "requiresFields"
-"""Strict pipes of earlier releases lack this note until a user starts them again."""
-SPARSE_NOTE = "fieldsThatRecordsOmit"
-"""This note has the fields that JSON records may leave out, as a JSON array."""
-LONG_NOTE = "fieldsWithLargeIntegers"
-"""This note has the Avro fields whose integers a Float64 would round, as a JSON array."""
-CONVERTED_NOTE = "fieldsWithOtherNumbers"
-"""This note of a load has the paths whose numbers the file's reader would round or wrap."""
 LARGE_FIELD = "large integer in"
 """This error holds a batch of messages back. The name of a field follows, in hexadecimal."""
 MAX_TYPE_CHARS = 60
@@ -95,15 +82,6 @@ CAUSES = {
 }
 """Explanations by the pattern of a problem."""
 AGGREGATED = re.compile(r"^SimpleAggregateFunction\(\w+, (.*)\)$")
-
-
-def format_settings(pipe: Pipe) -> dict[str, str | int]:
-    settings = {**FORMAT_DEFAULTS, **dict(pipe.format_options)}
-    if isinstance(pipe.source, BucketSource) and pipe.source.delimiter:
-        settings["format_csv_delimiter"] = pipe.source.delimiter
-    if settings.get("format_csv_delimiter") in ("\t", " "):
-        settings["input_format_csv_allow_whitespace_or_tab_as_delimiter"] = 1
-    return settings
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -397,10 +375,6 @@ class Layout:
         )
         row = ", ".join(each.kept_text or raw(each.name) for each in self.read)
         return f"toJSONString(CAST(tuple({row}), {literal(f'Tuple({types})')}))"
-
-
-def names_noted(pipe: Pipe, note: str) -> list[str]:
-    return list(json.loads(pipe.status.notes.get(note, "[]")))
 
 
 def plain_field(name: str, column: Column) -> Field:

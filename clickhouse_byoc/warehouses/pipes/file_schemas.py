@@ -10,13 +10,9 @@ from collections.abc import Iterator, Mapping, Sequence
 from itertools import accumulate
 from typing import Any
 
-from clickhouse_byoc.warehouses.pipes.fields import (
-    REQUIRED_NOTE,
-    TEXT_FORMATS,
-    WITH_HEADER,
-    Layout,
-    format_settings,
-)
+from clickhouse_byoc.warehouses.pipes.field_notes import REQUIRED_NOTE
+from clickhouse_byoc.warehouses.pipes.fields import Layout
+from clickhouse_byoc.warehouses.pipes.formats import TEXT_FORMATS, WITH_HEADER, format_settings
 from clickhouse_byoc.warehouses.pipes.nested import JSON_STEP, leaves, unknown_keys
 from clickhouse_byoc.warehouses.pipes.tables import Names, function_name
 from clickhouse_byoc.warehouses.pipes.values import (

@@ -9,7 +9,8 @@ from typing import Any
 
 from clickhouse_byoc.contract.pipes.model import LOCAL_DATABASE, Pipe
 from clickhouse_byoc.warehouses.pipes.failures import decode, is_insert_error, summary
-from clickhouse_byoc.warehouses.pipes.fields import LARGE_FIELD, LONG_NOTE, names_noted
+from clickhouse_byoc.warehouses.pipes.field_notes import LONG_NOTE, names_noted
+from clickhouse_byoc.warehouses.pipes.fields import LARGE_FIELD
 from clickhouse_byoc.warehouses.pipes.reading import Problem
 from clickhouse_byoc.warehouses.pipes.tables import QUEUE, Names
 from clickhouse_byoc.warehouses.server.statements import literal

@@ -9,8 +9,9 @@ from dataclasses import asdict, dataclass, replace
 
 from clickhouse_byoc.contract.pipes.model import Pipe
 from clickhouse_byoc.warehouses.pipes.failures import BAD_RECORD
-from clickhouse_byoc.warehouses.pipes.fields import ALLOW_MISSING, IS_BAD, PROBLEM, Layout, Settings
+from clickhouse_byoc.warehouses.pipes.fields import IS_BAD, PROBLEM, Layout
 from clickhouse_byoc.warehouses.pipes.files import ETAG, File, is_among
+from clickhouse_byoc.warehouses.pipes.formats import ALLOW_MISSING, Settings
 from clickhouse_byoc.warehouses.pipes.tables import Names, function_name
 from clickhouse_byoc.warehouses.server.statements import identifier, literal
 

@@ -7,7 +7,7 @@ from urllib.parse import quote, unquote, urlsplit
 
 from clickhouse_byoc.contract.pipes.model import Pipe
 from clickhouse_byoc.contract.pipes.sources import BucketSource, KafkaSource
-from clickhouse_byoc.warehouses.pipes.fields import Settings
+from clickhouse_byoc.warehouses.pipes.formats import Settings
 from clickhouse_byoc.warehouses.pipes.nested import container_of
 from clickhouse_byoc.warehouses.pipes.tables import QUEUE, Names, function_name
 from clickhouse_byoc.warehouses.pipes.values import is_misread, is_nullable, text_reader

@@ -22,7 +22,8 @@ from clickhouse_byoc.contract.pipes.model import (
 )
 from clickhouse_byoc.contract.pipes.sources import BucketSource
 from clickhouse_byoc.warehouses.pipes.failures import BAD_VALUE, REGISTRY_DOWN
-from clickhouse_byoc.warehouses.pipes.fields import IS_BAD, PROBLEM, Layout, Settings
+from clickhouse_byoc.warehouses.pipes.fields import IS_BAD, PROBLEM, Layout
+from clickhouse_byoc.warehouses.pipes.formats import Settings
 from clickhouse_byoc.warehouses.server.sharing_statements import table_in
 from clickhouse_byoc.warehouses.server.statements import identifier, literal
 

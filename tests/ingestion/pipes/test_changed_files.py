@@ -11,7 +11,7 @@ from clickhouse_byoc.controller.cluster import Key
 from clickhouse_byoc.controller.kubernetes.client import PIPE
 from clickhouse_byoc.controller.pipes import file_loader
 from clickhouse_byoc.controller.reconcile.pipe import reconcile_pipe
-from clickhouse_byoc.warehouses.pipes.fields import REQUIRED_NOTE
+from clickhouse_byoc.warehouses.pipes.field_notes import REQUIRED_NOTE
 from tests.ingestion.pipes.bucket_pipes import (
     HASTY,
     NAMING_FORMATS,

@@ -12,7 +12,8 @@ from decimal import Decimal
 import pytest
 
 from clickhouse_byoc.contract.pipes.objects import pipe_from
-from clickhouse_byoc.warehouses.pipes.fields import LONG_NOTE, PROBLEM, Layout
+from clickhouse_byoc.warehouses.pipes.field_notes import LONG_NOTE
+from clickhouse_byoc.warehouses.pipes.fields import PROBLEM, Layout
 from clickhouse_byoc.warehouses.server.statements import literal
 from tests.ingestion.pipes.files import written_as
 from tests.ingestion.pipes.lab import Lab

@@ -10,7 +10,8 @@ import pytest
 from clickhouse_byoc.contract.pipes.objects import pipe_from
 from clickhouse_byoc.contract.pipes.status import IGNORED_NOTE
 from clickhouse_byoc.warehouses.pipes import file_schemas
-from clickhouse_byoc.warehouses.pipes.fields import PROBLEM, REQUIRED_NOTE, Layout
+from clickhouse_byoc.warehouses.pipes.field_notes import REQUIRED_NOTE
+from clickhouse_byoc.warehouses.pipes.fields import PROBLEM, Layout
 from clickhouse_byoc.warehouses.server.statements import literal
 from tests.ingestion.pipes.bucket_pipes import HASTY, errors_in, put_row
 from tests.ingestion.pipes.files import KEYS, Folder, written_as

@@ -9,7 +9,7 @@ from clickhouse_byoc.contract.model import Warehouse
 from clickhouse_byoc.contract.releases import Images
 from clickhouse_byoc.contract.service_status import State
 from clickhouse_byoc.controller.cluster import Cluster, WarehouseObservation
-from clickhouse_byoc.controller.reconcile.service import World
+from clickhouse_byoc.controller.reconcile.world import World
 from clickhouse_byoc.scaling.steps import Action, Reason, Step
 from clickhouse_byoc.warehouses.keeper.members import (
     EnsembleSeen,

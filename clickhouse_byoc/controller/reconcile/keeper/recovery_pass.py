@@ -21,7 +21,7 @@ from clickhouse_byoc.controller.keeper_recovery.definitions import ACCESS
 from clickhouse_byoc.controller.keeper_recovery.tools import RecoveryTools
 from clickhouse_byoc.controller.keeper_recovery.workspace import Workspace
 from clickhouse_byoc.controller.reconcile.keeper.definitions_copy import serving_address
-from clickhouse_byoc.controller.reconcile.service import World
+from clickhouse_byoc.controller.reconcile.world import World
 from clickhouse_byoc.scaling.replicas import PodPhase, ReplicaSeen
 from clickhouse_byoc.warehouses.keeper.recovery import KeeperData, why_refused
 

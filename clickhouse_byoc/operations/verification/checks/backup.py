@@ -6,9 +6,9 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 
 from clickhouse_byoc.contract.credentials import PASSWORD_KEYS
-from clickhouse_byoc.operations.backups.backups import (
+from clickhouse_byoc.operations.backups.backups import Source
+from clickhouse_byoc.operations.backups.ending import (
     REFUSAL_REASONS,
-    Source,
     describe_backup,
     describe_restore,
 )
