@@ -74,7 +74,8 @@ class MemorySql:
         one = self.replica(address)
         self.said.append((one.rid, statement))
         created = re.match(r"CREATE DATABASE IF NOT EXISTS `(\w+)` UUID '(.+?)'", statement)
-        dropped = re.match(r"DROP DATABASE IF EXISTS `(\w+)` SYNC", statement)
+        dropped = re.match(r"DROP DATABASE IF EXISTS `(.+?)` SYNC", statement)
+        renamed = re.match(r"RENAME DATABASE `(.+?)` TO `(.+?)`", statement)
         evicted = re.match(
             r"SYSTEM DROP DATABASE REPLICA 's1\|(\w+)' FROM DATABASE `(\w+)`", statement
         )
@@ -84,6 +85,9 @@ class MemorySql:
             one.engines[created[1]] = f"Replicated('{path[1]}', '{{shard}}', '{{replica}}')"
             one.uuids[created[1]] = created[2]
             self.registered.add((created[1], one.rid))
+        elif renamed:
+            for by_name in (one.engines, one.uuids):
+                by_name[renamed[2]] = by_name.pop(renamed[1])
         elif dropped:
             one.engines.pop(dropped[1], None)
             self.registered.discard((dropped[1], one.rid))

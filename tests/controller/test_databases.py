@@ -149,3 +149,21 @@ def test_parts_are_not_taken_for_fetched_while_no_other_replica_answers(
     assert databases.describe_data_at_risk(LOGIN, A, [B, C], check) == ""
     sql.replicas[C.address].answers = False
     assert "no other replica answers" in databases.describe_data_at_risk(LOGIN, A, [B, C], check)
+
+
+def test_leaving_asks_as_often_for_ten_times_the_databases(
+    sql: MemorySql, databases: SqlDatabases, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    asked, rows, counts = [], sql.rows, []
+    monkeypatch.setattr(sql, "rows", lambda *question: asked.append(1) or rows(*question))
+    for count in (3, 30):
+        for name in (f"tenant{number}" for number in range(count)):
+            engine = f"Replicated('/db/{name}', '{{shard}}', '{{replica}}')"
+            sql.replicas[A.address].engines[name] = engine
+            sql.replicas[A.address].uuids[name] = f"u-{name}"
+        databases.join(LOGIN, LAKE, B, [A])
+        asked.clear()
+        databases.leave(LOGIN, B, [A], Check.EVERYTHING)
+        assert not sql.replicas[B.address].engines
+        counts.append(len(asked))
+    assert counts[0] == counts[1]

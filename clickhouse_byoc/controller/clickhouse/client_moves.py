@@ -5,15 +5,20 @@ from datetime import timedelta
 
 from clickhouse_byoc.contract.ingress import WAITING_COMMENT
 from clickhouse_byoc.controller.clickhouse.sql_client import Sql, SqlError
+from clickhouse_byoc.controller.clickhouse.syncing import (
+    DATABASES_BEHIND,
+    SYNC_SETTINGS,
+    TABLES,
+    UNREAD_LOGS,
+    sync_tables,
+    table_of,
+)
 from clickhouse_byoc.controller.cluster import Login, Peer
 from clickhouse_byoc.warehouses.server.statements import (
     NOT_OURS,
-    NOT_SET_ASIDE,
-    identifier,
     sync_database,
 )
 
-SYNC_SETTINGS = {"receive_timeout": 3}
 WAITS = f"endsWith(query, '{WAITING_COMMENT}')"
 """A translated statement that waits between its steps counts as a long write."""
 WRITES = f"""is_initial_query AND {NOT_OURS} AND ({WAITS} OR query_kind
@@ -21,13 +26,7 @@ WRITES = f"""is_initial_query AND {NOT_OURS} AND ({WAITS} OR query_kind
 RUNNING_WRITES = f"SELECT if({WAITS}, 60, elapsed) AS elapsed FROM system.processes WHERE {WRITES}"  # noqa: S608 - constants
 REOPEN_ALL = "SYSTEM STOP LISTEN QUERIES ALL PARALLEL WITH SYSTEM START LISTEN QUERIES ALL"
 """With one thread, they run in this order. No second request could reach the closed port."""
-DATABASES = "SELECT name FROM system.databases WHERE engine = 'Replicated'"
-TABLES = f"SELECT database, table FROM system.replicas WHERE {NOT_SET_ASIDE}"  # noqa: S608 - constant
-TABLES_BEHIND = (
-    f"{TABLES} AND (log_pointer <= log_max_index OR is_readonly OR zookeeper_exception != '')",
-    f"{TABLES} AND queue_size > merges_in_queue",
-)
-"""An entry passes from the log to the queue, so they are read in this order."""
+WAITING_TABLES = f"{TABLES} AND queue_size > merges_in_queue"
 OPEN_MUTATIONS = f"""
 SELECT database || '.' || table AS name, mutation_id FROM system.mutations
 WHERE NOT is_done AND (database, table) IN ({TABLES})
@@ -64,15 +63,12 @@ def catch_up(sql: Sql, login: Login, peer: Peer, sources: Sequence[Peer]) -> Non
         return {(row["name"], row["mutation_id"]) for row in rows}
 
     unfinished = [open_mutations(source) for source in sources]
-    for row in sql.rows(login, peer.address, DATABASES):
+    for row in sql.rows(login, peer.address, DATABASES_BEHIND):
         sql.run(login, peer.address, sync_database(row["name"]), SYNC_SETTINGS)
-    tables = {
-        f"{identifier(row['database'])}.{identifier(row['table'])}"
-        for query in TABLES_BEHIND
-        for row in sql.rows(login, peer.address, query)
-    }
-    for table in sorted(tables):
-        sql.run(login, peer.address, f"SYSTEM SYNC REPLICA {table} LIGHTWEIGHT", SYNC_SETTINGS)
+    # An entry passes from the log to the queue, so they are read in this order.
+    for query, mode in ((UNREAD_LOGS, "PULL"), (WAITING_TABLES, "LIGHTWEIGHT")):
+        tables = sorted(map(table_of, sql.rows(login, peer.address, query)))
+        sync_tables(sql, login, peer, tables, mode, timeout_s=SYNC_SETTINGS["receive_timeout"])
     for mutation in open_mutations(peer):
         if any(mutation not in each for each in unfinished):
             raise SqlError(f"replica {peer.rid} has not finished a mutation of {mutation[0]}")

@@ -1,6 +1,6 @@
 """Reads what users have made on a replica, and compares it with the replicas that stay."""
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Container, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 
@@ -52,13 +52,15 @@ class ReplicaInventory:
                     *self.fewest_findings(survivors, self.missing_parts),
                 ]
 
-    def late_writes(self, check: Check, survivors: Sequence[Peer], database: str) -> list[Finding]:
-        """Returns the part of `findings` that can change without a client, for one database."""
+    def late_writes(
+        self, check: Check, survivors: Sequence[Peer], databases: Container[str]
+    ) -> list[Finding]:
+        """Returns the part of `findings` that can change without a client, for some databases."""
         if check is not Check.EVERYTHING:
             return self.unfetched_parts(survivors)
 
         def missing_in_database(other: ReplicaInventory) -> list[Finding]:
-            return [one for one in self.missing_parts(other) if one.database == database]
+            return [one for one in self.missing_parts(other) if one.database in databases]
 
         with unrestricted_view(self.sql, self.login, self.peer.address):
             return self.fewest_findings(survivors, missing_in_database)

@@ -7,28 +7,26 @@ from collections.abc import Callable
 from contextlib import AbstractContextManager, suppress
 from dataclasses import dataclass
 
-from clickhouse_byoc.controller.clickhouse.client_moves import (
-    DATABASES,
+from clickhouse_byoc.controller.clickhouse.sql_client import RejectedError, Row, Sql, SqlError
+from clickhouse_byoc.controller.clickhouse.syncing import (
+    DATABASES_BEHIND,
     SYNC_SETTINGS,
     TABLES,
+    UNREAD_LOGS,
+    Table,
+    sync_tables,
+    table_of,
 )
-from clickhouse_byoc.controller.clickhouse.sql_client import RejectedError, Row, Sql, SqlError
 from clickhouse_byoc.controller.cluster import Login, Peer
 from clickhouse_byoc.controller.keeper_recovery.keeper_client import KeeperSession
 from clickhouse_byoc.scaling.placement import Takeover
 from clickhouse_byoc.warehouses.server.parts import uncovered_parts
 from clickhouse_byoc.warehouses.server.statements import (
     NOT_SET_ASIDE,
-    identifier,
     literal,
     sync_database,
 )
 
-UNREAD_LOGS = f"""
-SELECT database, table, is_readonly AND NOT is_session_expired AS is_broken FROM system.replicas
-WHERE {NOT_SET_ASIDE}
-    AND (log_pointer <= log_max_index OR is_readonly OR zookeeper_exception != '')
-"""  # noqa: S608 - all names are constants
 QUEUE = f"""
 SELECT database, table, node_name, source_replica, new_part_name,
     type IN ('GET_PART', 'ATTACH_PART') AS is_part
@@ -43,10 +41,6 @@ WHERE NOT is_done AND (database, table) IN ({TABLES})
 """  # noqa: S608 - all names are constants
 """A mutation that only waits for a missing part has changed all rows that a query can see."""
 
-TABLES_AT_ONCE = 50
-
-Table = tuple[str, str]
-
 
 @dataclass(frozen=True, kw_only=True)
 class Successor:
@@ -59,7 +53,8 @@ class Successor:
     def catch_up(self) -> list[str]:
         """Raises if the replica lacks something that clients have to wait for. Returns what may
         lack changes that are no longer awaited: one broken object must not block all others."""
-        stuck = [row["name"] for row in self.rows(DATABASES) if not self.sync_schema(row["name"])]
+        behind = (row["name"] for row in self.rows(DATABASES_BEHIND))
+        stuck = [name for name in behind if not self.sync_schema(name)]
         unread = self.rows(UNREAD_LOGS)
         broken = {table_of(row) for row in unread if row["is_broken"] and self.takeover.overdue}
         self.sync(sorted({table_of(row) for row in unread} - broken), "PULL")
@@ -133,15 +128,7 @@ class Successor:
         return rows[0]["zookeeper_path"], rows[0]["replica_is_active"]
 
     def sync(self, tables: list[Table], mode: str) -> None:
-        """Sends many at once, because the log of every empty table looks unread."""
-        each = [f"SYSTEM SYNC REPLICA {'.'.join(map(identifier, name))} {mode}" for name in tables]
-        for start in range(0, len(each), TABLES_AT_ONCE):
-            statement = " PARALLEL WITH ".join(each[start : start + TABLES_AT_ONCE])
-            self.sql.run(self.login, self.peer.address, statement, {"receive_timeout": 1})
+        sync_tables(self.sql, self.login, self.peer, tables, mode, timeout_s=1)
 
     def rows(self, query: str) -> list[Row]:
         return self.sql.rows(self.login, self.peer.address, query)
-
-
-def table_of(row: Row) -> Table:
-    return row["database"], row["table"]

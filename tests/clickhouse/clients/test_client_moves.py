@@ -36,6 +36,17 @@ def peer(server) -> Peer:
     return Peer(rid=server.rid, service="main", address=server.address)
 
 
+def await_catching_up(old, new) -> None:
+    def has_caught_up() -> bool:
+        try:
+            catch_up(*OPERATOR, peer(new), [peer(old)])
+        except SqlError:
+            return False
+        return True
+
+    wait_for(has_caught_up, within_s=60, what="the replica catches up")
+
+
 def test_a_connection_is_closed_after_its_write(servers) -> None:
     old, _ = servers
     with (
@@ -99,13 +110,72 @@ def test_a_replica_has_not_caught_up_while_it_lacks_a_write(servers, stopped, wr
     with pytest.raises(SqlError):
         catch_up(*OPERATOR, peer(new), [peer(old)])
     new.query(f"SYSTEM START {stopped} t")
-
-    def has_caught_up() -> bool:
-        try:
-            catch_up(*OPERATOR, peer(new), [peer(old)])
-        except SqlError:
-            return False
-        return True
-
-    wait_for(has_caught_up, within_s=60, what="the replica catches up")
+    await_catching_up(old, new)
     assert new.query("SELECT sum(id) FROM t") == old.query("SELECT sum(id) FROM t")
+
+
+def test_the_first_insert_into_a_table_is_not_taken_for_an_empty_log(servers) -> None:
+    old, new = servers
+    old.query("CREATE TABLE first (id UInt8) ORDER BY id")
+    await_catching_up(old, new)
+    new.query("SYSTEM STOP PULLING REPLICATION LOG first")
+    old.query("INSERT INTO first SETTINGS insert_quorum = 0 VALUES (1)")
+    with pytest.raises(SqlError):
+        catch_up(*OPERATOR, peer(new), [peer(old)])
+    new.query("SYSTEM START PULLING REPLICATION LOG first")
+    await_catching_up(old, new)
+    assert new.query("SELECT count() FROM first") == "1"
+
+
+class CountingSql(HttpSql):
+    count = 0
+
+    def run(self, *arguments):
+        self.count += 1
+        return super().run(*arguments)
+
+
+def add_tenants(servers, numbers) -> None:
+    for number in numbers:
+        name = f"tenant{number}"
+        for server in servers:
+            path = f"'/tenants/{name}', 'one', '{server.rid}'"
+            OPERATOR[0].run(
+                OPERATOR[1], server.address, f"CREATE DATABASE {name} ENGINE = Replicated({path})"
+            )
+        servers[0].query(f"CREATE TABLE {name}.t (id UInt8) ORDER BY id")
+
+
+def test_ten_times_the_databases_need_no_more_statements(servers) -> None:
+    old, new = servers
+    counts = []
+    for numbers in (range(2), range(2, 20)):
+        add_tenants(servers, numbers)
+        await_catching_up(old, new)
+        catch_up(sql := CountingSql(), OPERATOR[1], peer(new), [peer(old)])
+        counts.append(sql.count)
+    assert counts == [1, 1]
+
+
+def test_a_replica_has_not_caught_up_while_it_lacks_a_table(servers) -> None:
+    old, new = servers
+    add_tenants(servers, ["_late"])
+    old.query("CREATE TABLE tenant_late.held (id UInt8) ENGINE = Memory")
+    await_catching_up(old, new)
+    small = "max_block_size = 1, min_insert_block_size_rows = 1, min_insert_block_size_bytes = 1"
+    new.query(f"INSERT INTO tenant_late.held SELECT 1 FROM numbers(2000) SETTINGS {small}")
+    slow = "SELECT sum(sleepEachRow(0.1)) FROM tenant_late.held SETTINGS max_block_size = 1"
+    reading = "SELECT count() FROM system.processes WHERE query LIKE 'SELECT sum(sleep%'"
+    at_once = "SETTINGS distributed_ddl_task_timeout = 0"
+    with ThreadPoolExecutor() as threads:
+        threads.submit(new.query, slow)
+        try:
+            wait_for(lambda: new.query(reading) == "1", within_s=30, what="the read holds a lock")
+            old.query(f"TRUNCATE TABLE tenant_late.held {at_once}")
+            old.query(f"CREATE TABLE tenant_late.more (id UInt8) ORDER BY id {at_once}")
+            with pytest.raises(SqlError):
+                catch_up(*OPERATOR, peer(new), [peer(old)])
+        finally:
+            new.query("KILL QUERY WHERE query LIKE 'SELECT sum(sleep%'")
+    await_catching_up(old, new)
+    assert new.query("EXISTS tenant_late.more") == "1"

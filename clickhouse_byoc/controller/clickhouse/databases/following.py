@@ -1,6 +1,6 @@
 """Verifies that a user dropped a database on one replica, and applies changes to the others."""
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import UTC, datetime
 
@@ -75,31 +75,36 @@ class DatabaseFollower:
         for uuid, name in changes:
             if name is None:
                 self.drop(peer, uuid)
-        renames = [(self.set_aside(peer, uuid), name) for uuid, name in changes if name is not None]
-        for aside, name in renames:
-            if aside is not None:
-                self.rename(peer, aside, name)
+        renames = {uuid: name for uuid, name in changes if name is not None}
+        for uuid, aside in self.set_aside(peer, renames).items():
+            self.rename(peer, aside, renames[uuid])
 
     def drop(self, peer: Peer, uuid: str) -> None:
-        aside = self.set_aside(peer, uuid)
-        if aside is not None:
+        for aside in self.set_aside(peer, [uuid]).values():
             statement = statements.drop_database(aside)
             self.sql.run(self.login, peer.address, statement, statements.UNCHECKED_DROP)
 
-    def set_aside(self, peer: Peer, uuid: str) -> str | None:
-        """Renames the database with this UUID to a name that no client uses, and returns that name.
+    def set_aside(self, peer: Peer, uuids: Collection[str]) -> dict[str, str]:
+        """Renames the databases with these UUIDs to names that no client uses, and returns those.
 
         Statements only take names, and a client can give an ordinary name to another database at
         any time.
         """
-        name, aside = self.names(peer).get(uuid), uuid + IN_TRANSIT
-        if name is None or name == aside:
-            return name
-        self.rename(peer, name, aside)
-        if self.names(peer).get(uuid) != aside:
-            self.rename(peer, aside, name)
+        before = self.names(peer) if uuids else {}
+        asides = {uuid: uuid + IN_TRANSIT for uuid in uuids if uuid in before}
+        renamed: list[str] = []
+        try:
+            for uuid in (uuid for uuid, aside in asides.items() if before[uuid] != aside):
+                self.rename(peer, before[uuid], asides[uuid])
+                renamed.append(uuid)
+        finally:  # also after an error, another database must not keep such a name
+            after = self.names(peer) if renamed else {}
+            replaced = [uuid for uuid in renamed if after.get(uuid) != asides[uuid]]
+            for uuid in replaced:
+                self.rename(peer, asides[uuid], before[uuid])
+        for name in map(before.get, replaced):
             raise SqlError(f"a client has just replaced database {name} on replica {peer.rid}")
-        return aside
+        return asides
 
     def rename(self, peer: Peer, name: str, new_name: str) -> None:
         statement = statements.rename_database(name, new_name)

@@ -206,7 +206,7 @@ class SqlDatabases:
         """Drop this replica's own copies, the default database last.
 
         Views, queues and other replicas write to a replica without any client. They find tables by
-        name, so each database is renamed before its last check.
+        name, so the databases are renamed before their last check.
         """
         if check is not None and (
             found := self.describe_data_at_risk(login, peer, survivors, check)
@@ -216,13 +216,14 @@ class SqlDatabases:
         replica = ReplicaInventory(sql=self.sql, login=login, peer=peer)
         follower = DatabaseFollower(sql=self.sql, login=login)
         names = self.names(login, peer)
-        for uuid in sorted(names, key=lambda uuid: names[uuid] == DEFAULT_DATABASE):
-            name = names[uuid] if check is None else follower.set_aside(peer, uuid)
-            if name is None:
-                continue
-            if check is not None and (late := replica.late_writes(check, survivors, name)):
-                raise SqlError(f"replica {peer.rid} stays: only it has {describe(late)}")
-            self.drop_copy(login, peer, name)
+        for is_default in (False, True):
+            due = {u: name for u, name in names.items() if (name == DEFAULT_DATABASE) == is_default}
+            if check is not None and due:
+                due = follower.set_aside(peer, due)
+                if late := replica.late_writes(check, survivors, set(due.values())):
+                    raise SqlError(f"replica {peer.rid} stays: only it has {describe(late)}")
+            for name in due.values():
+                self.drop_copy(login, peer, name)
 
     def drop_broken_tables(self, login: Login, peer: Peer) -> None:
         for row in self.engines(login, peer):
