@@ -9,6 +9,7 @@ import os
 import signal
 import socket
 import subprocess
+import time
 import urllib.error
 import urllib.parse
 import urllib.request
@@ -21,6 +22,7 @@ from clickhouse_byoc.local.clickhouse.engine import PodProgram
 from tests.waiting import wait_for
 
 HTTP_PORT, TCP_PORT, INTERSERVER_PORT, METRICS_PORT, KEEPER_PORT = 8123, 9000, 9009, 9363, 9181
+WRITABLE_WITHIN_S = 10
 STARTS_WITHIN_S = 30
 STOPS_WITHIN_S = 120
 DEFAULT_PASSWORD = "people"
@@ -101,7 +103,19 @@ class Server(Process):
             connection.request("GET", path)
             return connection.getresponse().read().decode()
 
-    def query(
+    def query(self, statement: str, *login: str | None, **settings: object) -> str:
+        """A sync also waits for a new table, which is read-only for a moment on other replicas."""
+        deadline_s = time.monotonic() + WRITABLE_WITHIN_S
+        while statement.startswith("SYSTEM SYNC REPLICA") and time.monotonic() < deadline_s:
+            try:
+                return self.query_once(statement, *login, **settings)
+            except QueryError as error:
+                if "TABLE_IS_READ_ONLY" not in str(error):
+                    raise
+            time.sleep(0.2)
+        return self.query_once(statement, *login, **settings)
+
+    def query_once(
         self,
         statement: str,
         user: str = "default",
