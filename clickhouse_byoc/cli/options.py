@@ -7,11 +7,18 @@ from typing import Annotated
 import typer
 
 from clickhouse_byoc.cli.amounts import memory_gib, replica_count
+from clickhouse_byoc.cli.completion import complete_service, complete_warehouse
 from clickhouse_byoc.contract.limits import MAX_MEMORY_GIB, MIN_MEMORY_GIB, UNIT_GIB
 
-NameArgument = Annotated[str, typer.Argument(metavar="SERVICE", help="Name of the service.")]
+NameArgument = Annotated[
+    str,
+    typer.Argument(metavar="SERVICE", autocompletion=complete_service, help="Name of the service."),
+]
 WarehouseArgument = Annotated[
-    str, typer.Argument(metavar="WAREHOUSE", help="Name of the warehouse.")
+    str,
+    typer.Argument(
+        metavar="WAREHOUSE", autocompletion=complete_warehouse, help="Name of the warehouse."
+    ),
 ]
 NamespaceOption = Annotated[
     str, typer.Option("--namespace", "-n", metavar="NAME", help="Namespace of the warehouses.")

@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
+from clickhouse_byoc.cli.completion import complete_service
 from clickhouse_byoc.cli.deployments.options import YesOption
 from clickhouse_byoc.cli.options import JsonOption, NamespaceOption
 from clickhouse_byoc.cli.output import column, json_value, print_json, print_line, print_table, say
@@ -19,7 +20,12 @@ if TYPE_CHECKING:
     from clickhouse_byoc.warehouses.server.user_listing import DatabaseUser
 
 ServiceArgument = Annotated[
-    str, typer.Argument(metavar="SERVICE", help="Any service of the warehouse: they share users.")
+    str,
+    typer.Argument(
+        metavar="SERVICE",
+        autocompletion=complete_service,
+        help="Any service of the warehouse: they share users.",
+    ),
 ]
 UserArgument = Annotated[str, typer.Argument(metavar="USER", help="Name of the user.")]
 

@@ -5,6 +5,8 @@ from __future__ import annotations
 import json
 import os
 import signal
+import subprocess
+import sys
 import threading
 from collections.abc import Iterator
 from pathlib import Path
@@ -504,3 +506,21 @@ def test_a_service_is_shown_with_its_allow_list(play: Play, byoc: Byoc) -> None:
     assert "10.1.0.0/16" in byoc("service", "show", "listed").ok().out
     shown = json.loads(byoc("service", "show", "listed", "--json").ok().out)
     assert shown["allowedCidrs"] == ["10.1.0.0/16"]
+
+
+def complete(line: str, **variables: str) -> list[str]:
+    """Returns what bash is offered for the last word."""
+    asked = {"COMP_WORDS": line, "COMP_CWORD": str(line.count(" "))}
+    env = os.environ | asked | {"_BYOC_COMPLETE": "complete_bash", **variables}
+    done = subprocess.run([Path(sys.executable).with_name("byoc")], env=env, capture_output=True)
+    assert (done.returncode, done.stderr) == (0, b"")
+    return done.stdout.decode().split()
+
+
+def test_a_shell_completes_commands_options_and_names(play: Play) -> None:
+    assert complete("byoc serv") == ["service", "server"]
+    assert complete("byoc service show --j") == ["--json"]
+    assert complete("byoc sql pr") == ["primary"]
+    assert complete("byoc sql --namespace other pr") == []
+    assert complete("byoc backup create ma") == ["main"]
+    assert complete("byoc sql pr", KUBECONFIG="/nowhere") == []

@@ -9,6 +9,7 @@ from typing import Annotated
 import typer
 
 from clickhouse_byoc.cli.amounts import length, moment
+from clickhouse_byoc.cli.completion import complete_service
 from clickhouse_byoc.cli.options import JsonOption, WaitOption
 from clickhouse_byoc.cli.output import print_json, print_line, say
 from clickhouse_byoc.cli.stack import StackOption
@@ -26,7 +27,9 @@ def request(
     service: Annotated[
         str | None,
         typer.Argument(
-            metavar="[SERVICE]", help="Service to examine. Default: the infrastructure."
+            metavar="[SERVICE]",
+            autocompletion=complete_service,
+            help="Service to examine. Default: the infrastructure.",
         ),
     ] = None,
     scopes: Annotated[

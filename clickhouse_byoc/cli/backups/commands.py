@@ -11,6 +11,7 @@ from clickhouse_byoc.cli.backups import restoring as backup_restoring
 from clickhouse_byoc.cli.backups import table_restores
 from clickhouse_byoc.cli.backups.schedule import schedule
 from clickhouse_byoc.cli.backups.trust_policy import trust_policy
+from clickhouse_byoc.cli.completion import complete_warehouse
 from clickhouse_byoc.cli.deployments.options import YesOption
 from clickhouse_byoc.cli.options import JsonOption, NamespaceOption, TimeoutOption, WaitOption
 from clickhouse_byoc.cli.output import print_json, print_line, say
@@ -31,7 +32,12 @@ app = typer.Typer(
 
 @app.command()
 def create(
-    warehouse: Annotated[str, typer.Argument(metavar="WAREHOUSE", help="Warehouse to back up.")],
+    warehouse: Annotated[
+        str,
+        typer.Argument(
+            metavar="WAREHOUSE", autocompletion=complete_warehouse, help="Warehouse to back up."
+        ),
+    ],
     name: Annotated[
         str | None,
         typer.Option(metavar="NAME", help="Name of the backup. Default: generated from the time."),
@@ -73,7 +79,12 @@ def create(
 @app.command("list")
 def list_backups(
     warehouse: Annotated[
-        str | None, typer.Argument(metavar="[WAREHOUSE]", help="Only backups of this warehouse.")
+        str | None,
+        typer.Argument(
+            metavar="[WAREHOUSE]",
+            autocompletion=complete_warehouse,
+            help="Only backups of this warehouse.",
+        ),
     ] = None,
     everything: Annotated[
         bool, typer.Option("--all", help="List every scheduled backup. --json always does.")

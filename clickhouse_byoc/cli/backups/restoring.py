@@ -10,6 +10,7 @@ from typing import Annotated
 import typer
 
 from clickhouse_byoc.cli.amounts import moment
+from clickhouse_byoc.cli.completion import complete_warehouse
 from clickhouse_byoc.cli.errors import CliError
 from clickhouse_byoc.cli.options import JsonOption, NamespaceOption, TimeoutOption, WaitOption
 from clickhouse_byoc.cli.output import print_json, print_line, say
@@ -111,7 +112,12 @@ def describe_differing(count: int) -> str:
 
 
 def activate(
-    warehouse: Annotated[str, typer.Argument(metavar="WAREHOUSE", help="The restored warehouse.")],
+    warehouse: Annotated[
+        str,
+        typer.Argument(
+            metavar="WAREHOUSE", autocompletion=complete_warehouse, help="The restored warehouse."
+        ),
+    ],
     stack: StackOption = None,
     namespace: NamespaceOption = NAMESPACE,
     timeout: TimeoutOption = ACTIVATION_TIMEOUT_MINUTES,
@@ -136,7 +142,12 @@ def activate(
 
 
 def admit_clients(
-    warehouse: Annotated[str, typer.Argument(metavar="WAREHOUSE", help="The restored warehouse.")],
+    warehouse: Annotated[
+        str,
+        typer.Argument(
+            metavar="WAREHOUSE", autocompletion=complete_warehouse, help="The restored warehouse."
+        ),
+    ],
     stack: StackOption = None,
     namespace: NamespaceOption = NAMESPACE,
 ) -> None:
@@ -152,7 +163,12 @@ def admit_clients(
 
 def drill(
     warehouse: Annotated[
-        str, typer.Argument(metavar="WAREHOUSE", help="Warehouse whose backup is tested.")
+        str,
+        typer.Argument(
+            metavar="WAREHOUSE",
+            autocompletion=complete_warehouse,
+            help="Warehouse whose backup is tested.",
+        ),
     ],
     backup: Annotated[
         str | None,

@@ -7,6 +7,7 @@ from typing import Annotated
 
 import typer
 
+from clickhouse_byoc.cli.completion import complete_service
 from clickhouse_byoc.cli.deployments.options import YesOption
 from clickhouse_byoc.cli.errors import CliError
 from clickhouse_byoc.cli.options import (
@@ -45,7 +46,10 @@ app.command()(verify)
 @app.command("list")
 def list_pipes(
     service: Annotated[
-        str | None, typer.Argument(metavar="[SERVICE]", help="Only pipes of this service.")
+        str | None,
+        typer.Argument(
+            metavar="[SERVICE]", autocompletion=complete_service, help="Only pipes of this service."
+        ),
     ] = None,
     stack: StackOption = None,
     namespace: NamespaceOption = NAMESPACE,

@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
+from clickhouse_byoc.cli.completion import complete_service
 from clickhouse_byoc.cli.deployments.options import YesOption
 from clickhouse_byoc.cli.errors import CliError
 from clickhouse_byoc.cli.options import JsonOption, NamespaceOption
@@ -44,7 +45,11 @@ def replica() -> None:
 def list_replicas(
     service: Annotated[
         str | None,
-        typer.Argument(metavar="SERVICE", help="Only replicas of this service."),
+        typer.Argument(
+            metavar="SERVICE",
+            autocompletion=complete_service,
+            help="Only replicas of this service.",
+        ),
     ] = None,
     stack: StackOption = None,
     namespace: NamespaceOption = NAMESPACE,

@@ -8,6 +8,7 @@ from typing import Annotated
 
 import typer
 
+from clickhouse_byoc.cli.completion import complete_service
 from clickhouse_byoc.cli.connection import connect
 from clickhouse_byoc.cli.errors import UsageError
 from clickhouse_byoc.cli.options import NamespaceOption
@@ -23,7 +24,12 @@ sql = typer.Typer(add_completion=False, rich_markup_mode=None)
 
 @sql.command(name="sql", cls=SqlCommand)
 def send_sql(
-    service: Annotated[str, typer.Argument(metavar="SERVICE", help="Name of the service.")],
+    service: Annotated[
+        str,
+        typer.Argument(
+            metavar="SERVICE", autocompletion=complete_service, help="Name of the service."
+        ),
+    ],
     query: Annotated[
         str | None,
         typer.Argument(

@@ -6,6 +6,7 @@ from typing import Annotated
 
 import typer
 
+from clickhouse_byoc.cli.completion import complete_warehouse
 from clickhouse_byoc.cli.options import NamespaceOption, WarehouseArgument
 from clickhouse_byoc.cli.output import print_line, say
 from clickhouse_byoc.cli.stack import StackOption
@@ -16,7 +17,11 @@ from clickhouse_byoc.errors import OperationError
 def reapply(
     name: Annotated[
         str | None,
-        typer.Argument(metavar="[WAREHOUSE]", help="Only this one, with its services and pipes."),
+        typer.Argument(
+            metavar="[WAREHOUSE]",
+            autocompletion=complete_warehouse,
+            help="Only this one, with its services and pipes.",
+        ),
     ] = None,
     stack: StackOption = None,
     namespace: NamespaceOption = NAMESPACE,
