@@ -11,6 +11,7 @@ import pytest
 import yaml
 
 from clickhouse_byoc.components.kubernetes.release import VERSION
+from clickhouse_byoc.infra.gcp.preflight.site import OWN_CLUSTER
 from clickhouse_byoc.policies.catalog import all_rules
 from clickhouse_byoc.policies.checking import check_stack
 from clickhouse_byoc.policies.rule import Stack
@@ -95,7 +96,8 @@ def test_an_onboarding_with_pipelines_passes(name: str, preview: bool) -> None:
 def test_the_stacks_of_an_operator_pass_in_the_control_plane(name: str, tmp_path: Path) -> None:
     write_policies(tmp_path, {})
     settings = load(find_file(tmp_path), {rule.name: rule for rule in all_rules()})
-    assert refused(planned(name, preview=False), name, settings) == set()
+    own = {"byoc:cluster": OWN_CLUSTER} if name == "gcp-operated" else {}
+    assert refused(planned(name, preview=False, more=own), name, settings) == set()
 
 
 @pytest.mark.parametrize("name", ["local", "local-gcp", "local-azure", "onboarding"])

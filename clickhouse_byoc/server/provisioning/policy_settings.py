@@ -14,6 +14,8 @@ DEFAULTS: Document = {
         "kubernetes-rbac-no-cluster-admin": {"parameters": {"allowAdmins": True}},
         # The API accepts small networks, and a network cannot grow later.
         "byoc-private-subnet-size": {"level": "advisory"},
+        # The control plane turns this protection off, and refuses a deletion by its own checks.
+        "gcp-gke-protected": {"level": "advisory"},
     },
 }
 """Rule set 2 only warns, because it refuses the operator's registry until that is listed."""

@@ -18,6 +18,9 @@ from clickhouse_byoc.permissions.phases import Phase
 USUAL_PODS_PER_NODE = 32
 GUESSED_PODS, GUESSED_SERVICES = "pods", "services"
 
+OWN_CLUSTER = {"deletionProtection": False}
+"""Whoever deletes the deployment by its program cannot switch this off first."""
+
 
 def configuration(site: Site, environment: Environment) -> Document:
     """If the project cannot be read, the preflight reports why."""
@@ -38,8 +41,7 @@ def configuration(site: Site, environment: Environment) -> Document:
         # Key rings outlive a deployment, so that of an earlier deployment may still exist.
         "encryption": {"keyRing": f"{site.name}-{site.region}-{token_hex(3)}"},
         "network": network,
-        # Whoever deletes the deployment by its program cannot switch this off first.
-        "cluster": {"deletionProtection": False},
+        "cluster": dict(OWN_CLUSTER),
         "labels": dict(site.tags),
     }
 
