@@ -11,7 +11,10 @@ import sys
 import tempfile
 from collections import Counter
 from contextlib import ExitStack
+from itertools import batched
 from pathlib import Path
+
+import yaml
 
 from benchmarks.measure import command, in_turn, report_ratio
 from benchmarks.stack_env import ROOT, env_with_own_state, local_instance, s3_backend
@@ -29,6 +32,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--runs", type=int, default=5)
     parser.add_argument("--s3", action="store_true", help="keep the state in the local AWS's S3")
+    parser.add_argument("--services", type=int, default=0, help="so many more, ten to a warehouse")
     given = parser.parse_args()
     with tempfile.TemporaryDirectory() as name, ExitStack() as cleanup:
         folder = Path(name)
@@ -36,6 +40,7 @@ def main() -> None:
         if given.s3:
             env["PULUMI_BACKEND_URL"] = cleanup.enter_context(s3_backend(env))
         project = deployment(folder, env)
+        add_services(project / "Pulumi.bench.yaml", given.services)
         counted = count_resources(project, env)
         floor = floor_program(folder, counted, env)
         print(f"{sum(counted.values())} resources: {dict(counted)}")
@@ -63,6 +68,15 @@ def deployment(folder: Path, env: dict[str, str], *, stack: str = "bench") -> Pa
     shutil.copytree(ROOT / ".byoc" / "local" / "secrets", project / ".byoc" / "local" / "secrets")
     init_stack(project, env, stack)
     return project
+
+
+def add_services(stack_file: Path, count: int) -> None:
+    document = yaml.safe_load(stack_file.read_text())
+    for first, *others in batched((f"more{n}" for n in range(count)), 10, strict=False):
+        services = [{"name": first, "role": "primary"}]
+        services += [{"name": name, "role": "secondary"} for name in others]
+        document["config"]["byoc:warehouses"].append({"name": first, "services": services})
+    stack_file.write_text(yaml.safe_dump(document, sort_keys=False))
 
 
 def floor_program(folder: Path, counted: Counter[str], env: dict[str, str]) -> Path:
