@@ -32,7 +32,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--runs", type=int, default=5)
     parser.add_argument("--s3", action="store_true", help="keep the state in the local AWS's S3")
-    parser.add_argument("--services", type=int, default=0, help="so many more, ten to a warehouse")
+    parser.add_argument("--services", type=int, default=0, help="so many more, five a warehouse")
     given = parser.parse_args()
     with tempfile.TemporaryDirectory() as name, ExitStack() as cleanup:
         folder = Path(name)
@@ -72,7 +72,7 @@ def deployment(folder: Path, env: dict[str, str], *, stack: str = "bench") -> Pa
 
 def add_services(stack_file: Path, count: int) -> None:
     document = yaml.safe_load(stack_file.read_text())
-    for first, *others in batched((f"more{n}" for n in range(count)), 10, strict=False):
+    for first, *others in batched((f"more{n}" for n in range(count)), 5, strict=False):
         services = [{"name": first, "role": "primary"}]
         services += [{"name": name, "role": "secondary"} for name in others]
         document["config"]["byoc:warehouses"].append({"name": first, "services": services})
