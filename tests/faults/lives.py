@@ -56,7 +56,7 @@ def convergence(account: Account, name: str, course: Course) -> Seen:
         told: list[str] = []
         attempts = 1
         if not first_attempt(project, weather, course):
-            attempts = 1 + until(lambda: byoc(project, "up", "--yes"), told)
+            attempts = 1 + until(lambda: byoc(project, "up", "--yes", "--no-policies"), told)
         project.run("up", "--yes", "--skip-preview", "--expect-no-changes").check()
         project.destroy().check()
     left = scan(document, account.aws)

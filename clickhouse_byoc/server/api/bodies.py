@@ -76,6 +76,8 @@ def line(error: Any) -> str:
     problem = error["msg"].removeprefix("Value error, ")
     if error["type"] == "missing":
         return f"{name}: is required"
+    if error["type"] == "too_long":
+        return f"{name}: must have at most {error['ctx']['max_length']} items"
     value = error.get("input")
     if is_secret(name) or isinstance(value, dict | list):
         return f"{name}: {problem}"
