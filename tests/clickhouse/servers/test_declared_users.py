@@ -140,7 +140,9 @@ LEVELS = [(access, names) for access in UserAccess for names in ([], ["shop", "o
 
 def test_each_change_of_access_gives_the_grants_of_a_new_user_and_keeps_the_user(lab):
     def shown(name):
+        """A changed admin may also pass on the rights that every user gets."""
         option = "grant_option AND isNull(table) AND access_type != 'CREATE TEMPORARY TABLE'"
+        option += " AND lower(ifNull(database, '')) != 'information_schema'"
         grants = f"access_type, database, table, is_partial_revoke, {option} FROM system.grants"
         return [
             lab.server.query(f"SELECT {each} WHERE user_name = '{name}' ORDER BY ALL")
